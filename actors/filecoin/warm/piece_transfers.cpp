@@ -256,7 +256,8 @@ status piece_transfers::start_pull(const deal& copy, const deal& source, add_pie
   pull_job job{copy,
                shared_state_of(copy),
                {addition.url, addition.set, copy.warm.piece, source_url, std::move(addition.permission)},
-               source.state == deal_state::intended ? source_url : ""};
+               source.state == deal_state::intended ? source_url : "",
+               source.state == deal_state::intended ? of(source).delivered_at : no_epoch};
   // Curio answers a permission that it has seen with the result of that pull, whatever the source. The contracts
   // ignore a word after the end, which makes it a new pull.
   if (job.state->pulls++ != 0) {
@@ -314,14 +315,15 @@ task<nothing> piece_transfers::run_pull(pull_job job) {
   co_return nothing{};
 }
 
-/// Curio does not retry a source that answers 404, as one does until it has stored its upload.
+/// Curio does not retry a source that answers 404, as one does until it has stored its upload. An upload that has
+/// waited for finality or funds may be deleted by now, so the wait counts from its delivery.
 task<bool> piece_transfers::await_source(const pull_job* job) {
   const auto began = owner_.now();
   const find_piece request{job->unconfirmed_source, job->request.piece};
   for (retry_schedule waits{pull_polls}; !request.url.empty();) {
     WEIR_AWAIT_RESULT(const auto is_stored, ask_warm(owner_.self(), chain_, request));
     if (!is_stored || *is_stored || time_since(began) >= timeout_
-        || owner_.current_epoch() - job->state->pull_began_at >= max_storing_epochs)
+        || owner_.current_epoch() - job->source_delivered_at >= max_storing_epochs)
       co_return is_stored.value_or(false);
     WEIR_AWAIT_CHECK(owner_.delay(waits.next().value_or(pull_polls.max)));
   }

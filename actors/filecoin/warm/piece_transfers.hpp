@@ -79,6 +79,7 @@ private:
     std::shared_ptr<transfer> state;
     pull_piece request;
     std::string unconfirmed_source; ///< the URL of a source that may still be storing its upload
+    epoch source_delivered_at;      ///< of that upload
   };
 
   const std::shared_ptr<transfer>& shared_state_of(const deal& copy);
