@@ -12,12 +12,18 @@ namespace {
 
 constexpr std::size_t max_examined_runs = 16, max_named_additions = 20;
 
-/// The newest runs, up to the last one that mirrored a folder and has ended.
+/// The newest runs, up to the last one that mirrored a folder and has ended. That one counts as a run of a backup if
+/// its source has one, since a `weir sync --delete` in between does not end the backup.
 result<std::vector<sync_run>> runs_since_mirror(const records::reader& state, const collection_id& id) {
   std::vector<sync_run> runs;
-  const auto take = [&runs](stored<sync_run> row) {
-    const auto& run = runs.emplace_back(std::move(row.value));
-    return !(run.deletes && run.ended.value != 0) && runs.size() < max_examined_runs;
+  const auto is_mirror = [](const sync_run& run) { return run.deletes && run.ended.value != 0; };
+  std::size_t examined = 0;
+  const auto take = [&](stored<sync_run> row) {
+    if (runs.empty() || !is_mirror(runs.back()))
+      runs.push_back(std::move(row.value));
+    else if (row.value.is_backup && is_same_origin(row.value.origin, runs.back().origin))
+      runs.back().is_backup = true;
+    return !(is_mirror(runs.back()) && runs.back().is_backup) && ++examined < max_examined_runs;
   };
   WEIR_CHECK(state.each<sync_run>(take, {records::encode_prefix(id), {}}));
   return runs;

@@ -24,6 +24,8 @@ namespace weir::collections {
 
 namespace {
 
+constexpr const char* refused_deletion = "This would delete ";
+
 /// Makes a text valid UTF-8, and cuts the middle out of a long one.
 std::string run_text(const std::string& given, std::size_t max_size = 256) {
   auto text = is_utf8(given) ? given : datasets::escape_name(given);
@@ -68,10 +70,6 @@ std::vector<std::string> stored_mount_points(const std::vector<std::string>& giv
   for (const auto& name : given)
     size += name.size() + 1;
   return size <= max_mount_point_bytes ? given : std::vector<std::string>(1);
-}
-
-bool is_same_origin(const sync_origin& a, const sync_origin& b) {
-  return a.host == b.host && a.source == b.source && a.folder == b.folder;
 }
 
 bool is_complete_run(const sync_run& run) {
@@ -331,14 +329,22 @@ status check_deletion(const records::reader& state, const collection_id& id, con
     const auto& other = run.origin;
     if (!is_same_origin(other, own))
       return fail(errc::precondition,
-                  "This would delete " + std::to_string(deleting) + " of " + std::to_string(existing)
+                  refused_deletion + std::to_string(deleting) + " of " + std::to_string(existing)
                       + " files, and an earlier run had another source or destination. Check both, or run `weir sync` "
-                        "with --force.",
+                        "with --force, or `weir backup` with --allow-deletions.",
                   other.host + ":" + other.source + " to /" + other.folder);
     if (run.deletes && run.ended.value != 0 && run.outcome.problem.empty())
       break;
   }
   return {};
+}
+
+bool is_same_origin(const sync_origin& a, const sync_origin& b) {
+  return a.host == b.host && a.source == b.source && a.folder == b.folder;
+}
+
+bool was_deletion_refused(const sync_run& run) {
+  return run.outcome.problem.find(refused_deletion) != std::string::npos;
 }
 
 /// What another source has written since can be from a disk that this one has never seen.

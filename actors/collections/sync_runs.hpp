@@ -72,6 +72,9 @@ result<last_runs> last_runs_of(const records::reader& state, const collection_id
 /// folder since this one last mirrored it.
 status check_deletion(const records::reader& state, const collection_id& id, const sync_origin& origin,
                       std::uint64_t deleting, std::uint64_t existing);
+bool is_same_origin(const sync_origin& a, const sync_origin& b);
+/// Whether `check_deletion` has ended the run. Its totals then say nothing about its source.
+bool was_deletion_refused(const sync_run& run);
 /// The folders below the source that may be mount points, by its earlier runs. Unset if any folder may be one.
 result<std::optional<std::vector<std::string>>> mount_points_of(const records::reader& state, const collection_id& id,
                                                                 const sync_origin& origin);

@@ -18,7 +18,8 @@ bool has_left_paths_out(const sync_run& run) {
 }
 
 bool has_seen_nothing(const sync_run& run) {
-  return collections::state_of_run(run) == "failed" && files_seen(run) + run.outcome.failed == 0;
+  return collections::state_of_run(run) == "failed" && files_seen(run) + run.outcome.failed == 0
+         && !collections::was_deletion_refused(run);
 }
 
 std::string failure_text(const sync_run& run) {

@@ -158,7 +158,24 @@ def a_file_that_is_added_to_a_backup_gets_a_warning_and_is_named(folder: pathlib
         same([sorted(re.findall(r"Deleted (\w+),", text)) for text in (printed, notes)], [["added", "object", "synced"]] * 2)
 
 
+def a_backup_that_would_delete_most_files_names_its_fix(folder: pathlib.Path) -> None:
+    laptop = Laptop(folder / "laptop")
+    with devnet_node(folder) as (_, api, _w):
+        create(api, "ann", password=PASSWORD)
+        ann = laptop.log_in(api, "ann")
+        laptop.back_up("desk")
+        write_tree(laptop.home, {f"other/{n}": b"z" for n in range(9)})
+        laptop.run("sync", "other", "desk")
+        for _ in range(3):
+            check("--allow-deletions" in laptop.fire_timer(expect=1), "the refusal lacks the backup's option")
+        found = eventually(lambda: [each for each in ann.get("/api/v1/conditions")["items"] if "would delete" in str(each)], "a condition")
+        same([each["code"] for each in found], ["sync-failing"])
+
+        laptop.run("sync", laptop.source, "desk", "--delete", "--force")
+        check("warning" in ann.request("PUT", "/api/v1/collections/desk/data?path=added", b"x"), "the sync has ended the backup")
+
+
 if __name__ == "__main__":
     run_tests([a_saved_login_serves_only_its_address, a_laptop_backs_up_and_is_reported_when_it_stops,
                a_backup_takes_over_no_files_that_it_would_delete, an_append_only_key_is_enough,
-               a_file_that_is_added_to_a_backup_gets_a_warning_and_is_named])
+               a_file_that_is_added_to_a_backup_gets_a_warning_and_is_named, a_backup_that_would_delete_most_files_names_its_fix])
