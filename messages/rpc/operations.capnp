@@ -2135,7 +2135,7 @@ struct CollectionsLastRunsResult @0xc478452bba604dab {
 struct CollectionsListRequest @0xe9468d848d95bc0f {
   limit @0 :UInt64 = 100; # Maximum number of items. The default is 100.
   after @1 :Text; # The value of `next` from the previous page.
-  owner @2 :Text; # List this owner's collections. A user gets those that were granted to her.
+  owner @2 :Text; # List this owner's collections. A user gets her own, and those that this owner has granted to her.
   allOwners @3 :Bool; # List the collections of all owners, by id. Operator only.
 }
 
@@ -4902,7 +4902,7 @@ struct OldVersionPath @0xf368e336a53d4164 {
 }
 
 struct OperatorCredential @0xf5db2871f1238c80 {
-  kind @0 :Text; # `join` is an unused invitation to the cluster. One of: token, sign-in, key, password, join.
+  kind @0 :Text; # `join` is an unused invitation to the cluster, and `data-token` a token of the owner `local`. One of: token, sign-in, key, password, join, data-token.
   name @1 :Text; # For a password, the user's name.
   owner @2 :Text;
   maker @3 :Text; # user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.

@@ -80,7 +80,7 @@ task<created_token> create_node_token(const request_context& c, const create_tok
     WEIR_TRY(const auto taken, token_named(newest, {}, made.name));
     if (taken)
       return token_name_taken(made.name);
-    if (made.admin)
+    if (has_operator_rights(made))
       WEIR_CHECK(touch_makers(newest, made.maker_users, {}, t));
     if (sign_in) // its mark is a listing among the operator's sessions
       return accounts::add_key(newest, {{made.owner, made.hash, "sign-in link", true}, made}, t);

@@ -22,6 +22,10 @@ result<maker> maker_of(const caller& who, const records::reader& state) {
   return found;
 }
 
+bool has_operator_rights(const access_token& token) {
+  return token.admin || token.owner == operator_owner;
+}
+
 std::string member_maker(const std::string& member_id) {
   return "member:" + member_id;
 }

@@ -21,6 +21,8 @@ struct maker {
 
 /// The maker of what the caller creates.
 result<maker> maker_of(const caller& who, const records::reader& state);
+/// A token of the operator's own account reaches all of that account's data, even if it is no admin token.
+bool has_operator_rights(const access_token& token);
 /// The maker of a node's own token. The id is empty for a node that is alone.
 std::string member_maker(const std::string& member_id);
 

@@ -82,7 +82,7 @@ private:
   /// The sessions of a user are not listed. They share the name and the fate of her password.
   status add_token(const stored<access_token>& row) {
     const auto& token = row.value;
-    if (!token.admin || token.revoked || !token.instance.value.empty() || has_expired(token.expires))
+    if (!has_operator_rights(token) || token.revoked || !token.instance.value.empty() || has_expired(token.expires))
       return {};
     WEIR_TRY(const auto listed, state_.find<accounts::user_key>({token.owner, token.hash}));
     const bool is_sign_in = listed && token.owner == operator_owner;
@@ -95,7 +95,7 @@ private:
     else if (ends && !is_own)
       accounts::revoke_key({listed->value, token}, t_);
     ends = ends || (!of_.member.empty() && token.maker == member_maker(of_.member));
-    const char* kind = is_sign_in ? "sign-in" : listed ? "key" : "token";
+    const char* kind = is_sign_in ? "sign-in" : listed ? "key" : token.admin ? "token" : "data-token";
     if (!is_login)
       found_.push_back({kind, token.name, token.owner, shown_maker(token.maker), token.expires,
                         "weir token rm " + shell_word(token.name), ends});
@@ -142,11 +142,12 @@ private:
 } // namespace
 
 std::string operator_credential::text() const {
-  const std::string what = kind == "password"  ? "the password of the admin "
-                           : kind == "sign-in" ? "the sign-in link "
-                           : kind == "join"    ? "the cluster invitation "
-                           : kind == "key"     ? "the admin key "
-                                               : "the admin token ";
+  const std::string what = kind == "password"     ? "the password of the admin "
+                           : kind == "sign-in"    ? "the sign-in link "
+                           : kind == "join"       ? "the cluster invitation "
+                           : kind == "data-token" ? "the token for the operator's data "
+                           : kind == "key"        ? "the admin key "
+                                                  : "the admin token ";
   const auto colon = maker.find(':');
   if (colon == std::string::npos)
     return what + name + ", of an unknown maker";
@@ -157,7 +158,8 @@ std::string operator_credential::text() const {
 
 void operator_credential::describe(schema::builder& f) {
   f.named("OperatorCredential");
-  f("kind", kind, "`join` is an unused invitation to the cluster.").one_of("token sign-in key password join");
+  f("kind", kind, "`join` is an unused invitation to the cluster, and `data-token` a token of the owner `local`.")
+      .one_of("token sign-in key password join data-token");
   f("name", name, "For a password, the user's name.");
   f("owner", owner);
   f("maker", maker, "user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.");

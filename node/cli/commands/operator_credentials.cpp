@@ -29,7 +29,11 @@ void print_operator_credentials(context& c, const json::value& all, bool is_done
         continue;
       const credentials::operator_credential named{each["kind"].text, each["name"].text, {}, each["maker"].text};
       const auto until = each["expires"].i64().value_or(0) == 0 ? "" : fill(", until {expires:time}", each);
-      const auto text = ends ? (is_done ? "  ended " : "  would end ") + named.text()
+      const auto account = !ends || named.kind != "password" ? ""
+                           : named.name == c.argument(0)
+                               ? ", as one with the operator's rights"
+                               : ". The account stays an admin's until `" + each["command"].text + "`";
+      const auto text = ends ? (is_done ? "  ended " : "  would end ") + named.text() + account
                              : "  stays: " + named.text() + until + ". To end it: " + each["command"].text;
       c.json() ? c.note(text) : c.line(text);
     }

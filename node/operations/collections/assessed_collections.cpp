@@ -44,7 +44,7 @@ result<page<collection_view>> list_with_grants(const context& c, const collectio
   const auto state = c.newest();
   const bool is_past_own = q.after.starts_with(mark) && q.after.find('/') == std::string::npos;
   page<collection_view> found{{}, {}, state->at()};
-  if (!is_past_own && (q.owner.value.empty() || q.owner == c.who.owner)) {
+  if (!is_past_own) {
     WEIR_TRY(found, collection_ops::list(c, q));
   }
   if (!found.next.empty())

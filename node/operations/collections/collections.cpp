@@ -9,7 +9,8 @@ namespace weir::api::collection_ops {
 
 void list_request::describe(schema::builder& f) {
   page_request::describe(f, false);
-  f("owner", owner, "List this owner's collections. A user gets those that were granted to her.");
+  f("owner", owner,
+    "List this owner's collections. A user gets her own, and those that this owner has granted to her.");
   f("allOwners", all_owners, "List the collections of all owners, by id. Operator only.");
 }
 

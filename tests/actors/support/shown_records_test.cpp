@@ -24,6 +24,7 @@ std::map<std::string, std::string> unwatched_tables() {
        "pin-expiries serial-numbers numbered-objects content-versions replica-batches batched-contents"},
       {"its changes are events of its collection",
        "collection-policies collection-documents entry-versions sync-runs run-marks"},
+      {"`collections.grants` shows it, after the events `grant.changed` and `grant.revoked`", "collection-grants"},
       {"watches show the members of a group", "content-groups group-edits group-members group-index"},
       {"`datasets.get` shows it, after the event `dataset.changed`", "piece-lists"},
       {"`cluster.policy` shows it, after the events `archive.changed` and `member.changed`", "cluster-policies"},

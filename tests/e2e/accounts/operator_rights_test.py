@@ -30,6 +30,7 @@ def what_an_admin_has_made_ends_with_her(folder: pathlib.Path) -> None:
         step, deploy = admin_token(ann, "step"), admin_token(ann, "deploy")
         child, kept_child = admin_token(step, "child"), admin_token(deploy, "kept-child")
         accomplice = create(ann, "eve", admin=True, password=PASSWORD)
+        data = As(api, ann.post("/api/v1/tokens", {"name": "data", "owner": "local"})["token"])
         session, plain = login(api, "eve"), create(ann, "bob")
         api.request("DELETE", "/api/v1/tokens/step")
         check(works(child), "revoking a token has ended the one that it made")
@@ -38,13 +39,14 @@ def what_an_admin_has_made_ends_with_her(folder: pathlib.Path) -> None:
 
         text = weir(api, "user", "rm", "ann", "--dry-run", "--keep", "deploy", json_lines=False)
         for line in ("would end the admin token child", "would end the sign-in link link", "would end the password of the admin eve",
-                     "To end it: weir token rm other", "To end it: weir token rm deploy"):
+                     "To end it: weir token rm other", "To end it: weir token rm deploy", "until `weir user demote eve`",
+                     "would end the token for the operator's data data"):
             check(line in text, f"no '{line}' in {text}")
         refused(400, api, "DELETE", "/users/ann?keep=misspelled")
         check(works(link) and works(ann), "a dry run or a refusal has ended something")
 
         weir(api, "user", "rm", "ann", "--yes", "--keep", "deploy")
-        same([has_ended(each) for each in (ann, link, child, kept_child, accomplice, session)], [True] * 6)
+        same([has_ended(each) for each in (ann, link, child, kept_child, accomplice, session, data)], [True] * 7)
         refused(401, api, "POST", "/login", {"name": "eve", "password": PASSWORD})
         same([works(other), works(deploy), plain.get("/api/v1/session")["owner"]], [True, True, "bob"])
         staying = api.get("/api/v1/operator-credentials")["items"]

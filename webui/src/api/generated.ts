@@ -1621,7 +1621,7 @@ export type OldVersionPath = {
 }
 
 export type OperatorCredential = {
-  kind: 'token' | 'sign-in' | 'key' | 'password' | 'join' // `join` is an unused invitation to the cluster.
+  kind: 'token' | 'sign-in' | 'key' | 'password' | 'join' | 'data-token' // `join` is an unused invitation to the cluster, and `data-token` a token of the owner `local`.
   name: string // For a password, the user's name.
   owner: string
   maker: string // user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.

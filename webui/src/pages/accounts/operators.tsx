@@ -11,7 +11,7 @@ import { Empty } from '../../parts/trouble'
 import { count } from '../../words/amounts'
 import { shown } from '../../words/shown'
 
-const kinds: Record<string, string> = { token: 'Token', 'sign-in': 'Sign-in link', key: 'Admin key', password: 'Password of', join: 'Cluster invitation' }
+const kinds: Record<string, string> = { token: 'Token', 'sign-in': 'Sign-in link', key: 'Admin key', password: 'Password of', join: 'Cluster invitation', 'data-token': 'Token for the operator’s data' }
 
 export const credentialKey = (c: OperatorCredential) => `${c.kind}/${c.name}`
 export const CredentialName = ({ of }: { of: OperatorCredential }) => <>{kinds[of.kind]} <b><bdi>{shown(of.name)}</bdi></b></>
