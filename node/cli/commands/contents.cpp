@@ -325,8 +325,8 @@ int restore_contents(context& c, const std::string& id) {
 std::vector<command> content_commands() {
   return {
       {"rm CONTENT…",
-       "Remove contents. Their deals run until they expire and are not renewed. Warm copies are removed. The path of a "
-       "file in a collection removes only that path.",
+       "Remove contents. Their deals run until they expire and are not renewed. Warm copies are removed. A file's path "
+       "within its collection, without the collection's name, removes only that path.",
        "photos --dry-run",
        rm,
        {content_owner_option, dry_run_option}},

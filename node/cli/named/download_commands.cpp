@@ -9,6 +9,7 @@
 #include "node/cli/named/commands.hpp"
 #include "node/cli/named/download_scope.hpp"
 #include "node/cli/named/named_tree.hpp"
+#include "node/cli/trees/disk_probe.hpp"
 #include "node/cli/trees/filtered_tree.hpp"
 #include "node/cli/trees/tree_download.hpp"
 #include "storage/datasets/name_escape.hpp"
@@ -38,6 +39,9 @@ status write_top(tree_download& download, const resolved_name& name, const tree_
   const bool is_folder = out != "-" && fs::is_directory(out, missing);
   if (top.type == entry_type::folder && out == "-")
     return fail(errc::usage, "A folder cannot be written to standard output. Name a file in it, or pass -o DIR.");
+  if (const fs::path named{out}; !is_folder && out != "-" && !is_portable_name(named.filename())
+                                 && refuses_name(fs::absolute(named, missing).parent_path(), named.filename()))
+    return fail(errc::invalid_path, "The disk does not take this name. Choose another with -o.", out);
   if (top.type == entry_type::folder) // with a slash at its end, a link to a folder is that folder
     return download.write_folder(top, is_folder ? fs::path{out} / "" : fs::path{out});
   WEIR_TRY(const auto to, is_folder ? download.path_in(out, top) : fs::path{out});
@@ -71,7 +75,8 @@ result<int> get(context& c) {
   progress bar{c.err(), error_is_terminal() && !c.json()};
   WEIR_TRY(auto scope, download_scope::of(c, name));
   filtered_tree wanted{*tree, std::bind_front(&download_scope::leaves_out, &scope)};
-  bar.start("getting", total_size(c, name, top));
+  const bool has_excludes = c.given().has("exclude") || c.given().has("ignore-file");
+  bar.start("getting", has_excludes ? 0 : total_size(c, name, top));
   output_sync disks;
   tree_download download{c, wanted, bar, disks};
   download.ask_node_for_room();

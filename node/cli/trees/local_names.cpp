@@ -43,11 +43,6 @@ bool has_odd_end(const std::string& name) {
   return name.ends_with('.') || name.ends_with(' ');
 }
 
-bool is_portable(const std::string& name) {
-  return name.size() <= max_portable_size && std::ranges::none_of(name, is_special) && !has_odd_end(name)
-         && !is_device_name(name) && is_utf8(name);
-}
-
 /// Writes each byte that a disk may refuse as a percent sign and two hexadecimal digits.
 std::string escaped(const std::string& name, bool only_ascii) {
   constexpr std::string_view digits = "0123456789ABCDEF";
@@ -91,6 +86,12 @@ bool folds_names(const std::filesystem::path& folder) {
 
 } // namespace name_spellings
 
+bool is_portable_name(const std::string& name) {
+  using namespace name_spellings;
+  return name.size() <= max_portable_size && std::ranges::none_of(name, is_special) && !has_odd_end(name)
+         && !is_device_name(name) && is_utf8(name);
+}
+
 local_names::local_names(std::filesystem::path top, bool renames, listener on_change)
     : top_{std::move(top)}, renames_{renames}, on_change_{std::move(on_change)},
       can_collide_{renames || name_spellings::folds_names(top_)} {}
@@ -109,7 +110,7 @@ result<std::string> local_names::choose(const std::string& parent, const std::st
 result<std::string> local_names::claim(const std::string& parent, const std::string& name, const std::string& stored,
                                        bool is_folder) {
   using namespace name_spellings;
-  const bool is_doubtful = !is_portable(name) || (renames_ && std::ranges::any_of(name, is_beyond_ascii));
+  const bool is_doubtful = !is_portable_name(name) || (renames_ && std::ranges::any_of(name, is_beyond_ascii));
   if (is_doubtful && refuses_name(top_ / parent, name))
     return fail(errc::invalid_path, "The disk does not take the name '" + name + "'.");
   if (!can_collide_)

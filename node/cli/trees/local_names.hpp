@@ -10,6 +10,9 @@
 
 namespace weir::cli {
 
+/// Whether all common file systems take the name.
+bool is_portable_name(const std::string& name);
+
 class local_names {
 public:
   /// Is told once of each stored path that gets another name, with its path below the top.

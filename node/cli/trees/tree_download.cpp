@@ -382,10 +382,11 @@ status tree_download::record(client& node, const tree_entry& entry, const status
   if (++failures_ == 1)
     first_failure_ = outcome.error();
   const auto text = entry.path + ": " + outcome.error().message;
+  const bool is_of_block = cid::parse(outcome.error().value).ok();
   if (c_.json() && failures_ <= max_named_failures)
     failed_paths_ += " " + text;
   else
-    print_line("not written: " + text);
+    print_line("not written: " + text + (is_of_block ? " (value: " + outcome.error().value + ")" : ""));
   return fatal_;
 }
 

@@ -59,6 +59,8 @@ def check_restores(folder: pathlib.Path, env: dict[str, str]) -> None:
 
         done = run_weir("get", "home/Music/Why 1?.mp3", "-o", f"{folder}/disk/", "--rename-refused", "--api", api.base, env=env)
         check(done.returncode == 0 and lower(contents(folder / "disk"))["why 1%3f.mp3"] == b"song 1", done)
+        done = run_weir("get", "home/Music/Why 1?.mp3", "-o", f"{folder}/disk/why?", "--api", api.base, env=env)
+        check(done.returncode == 1 and "does not take this name" in done.stderr, done)
 
 
 def real_exfat_gets_all_that_it_can_take(folder: pathlib.Path) -> None:
@@ -103,7 +105,7 @@ def get_leaves_out_what_is_excluded(folder: pathlib.Path) -> None:
                                                   ("home", folder / "3/Videos"))):
             done = run_weir("get", name, "-o", folder / str(number), "--exclude", "*.iso", "--exclude", pattern, "--exclude", "typo",
                             "--api", api.base)
-            check(done.returncode == 0 and "matched nothing: typo" in done.stderr, done)
+            check(done.returncode == 0 and "matched nothing: typo" in done.stderr and " B of " not in done.stderr, done)
             same(sorted(os.listdir(folder / str(number))), ["Work", "a.txt"])
             same(sorted(contents(folder / str(number))), ["Work/Videos", "a.txt"])
 
