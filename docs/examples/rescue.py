@@ -223,7 +223,7 @@ def write_versions(db: sqlite3.Connection, out: Path, partial: Path) -> None:
     for text, cid, time, headers in db.execute("SELECT * FROM versions ORDER BY time DESC"):
         path, known = json.loads(text), len(failures)
         names = [path[0], "versions", *path[2:-1], f"{path[-1]}@{time}"]
-        with attempt(Path(*path)):
+        with attempt(Path(*names)):
             node, _ = load(db, parse_cid(cid))
             if (node[3] or [sum(map(len, node[2]))])[0] > shutil.disk_usage(out).free - reserve:
                 no_room.append(repr(str(Path(*names))))
