@@ -45,7 +45,7 @@ export function Versions({ parent, path }: { parent: Collection; path: string })
   const { value, error } = useResource<Items<CollectionEntry>>(`/collections/${parent.id}/versions`, ['entry', 'collection', 'content'], { path, exact: true, limit: maxShown })
   return (
     <div class="versions">
-      <h3>Versions</h3>
+      <h3>Versions{value && value.items.length > 1 && ` (${value.items.length}${value.next ? '+' : ''})`}</h3>
       {error ? <Trouble error={error} /> : !value ? <Waiting /> : <ol aria-label={`Versions of ${shown(path)}`}>{value.items.map((v) => <Version key={v.version} parent={parent} v={v} />)}</ol>}
       {value?.next && <p class="quiet">Only the newest {maxShown} are shown.</p>}
     </div>
