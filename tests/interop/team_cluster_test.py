@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """The team rehearsal with a cluster: the manual's commands, from `weir init` to the replacement of the first member.
 
-The named network gets the devnet's URL, in a network namespace that has only loopback. WEIR_SHOTS names a folder for screenshots.
+The named network gets the URL of a devnet with the profile `public`, in a network namespace that has only loopback.
+WEIR_SHOTS names a folder for screenshots.
 """
 import contextlib
 import json
@@ -18,7 +19,7 @@ from isolation import enter_own_namespace
 from support.accounts.users import PASSWORD, As
 from support.checks import same
 from support.clients.s3 import S3
-from support.cluster.fixture import Cluster
+from support.cluster.public import PublicCluster
 from support.harness import DEADLINE, Api, check, run_tests, same_trees, write_tree
 from support.node.faults import answer
 from support.polling import eventually
@@ -44,8 +45,8 @@ def policy_of(server: Machine) -> dict[str, str]:
     return {row["name"]: row["value"] for row in server.rows("cluster", "policy")[0]["items"] if row["value"]}
 
 
-def await_on_chain(team: Team, probe: Callable[[], object], what: str) -> None:
-    eventually(lambda: team.pass_time(1800) or probe(), what, interval=0.5)
+def await_on_chain(team: Team, probe: Callable[[], object], what: str, seconds: int = 1800) -> None:
+    eventually(lambda: team.pass_time(seconds) or probe(), what, interval=0.5)
 
 
 def sends_usdfc(team: Team, address: str, total: int) -> None:
@@ -94,7 +95,7 @@ def ann_on(server: Machine) -> Json:
 def await_safe(team: Team) -> None:
     operator = team.servers[0]
     operator.run("bucket", "flush")
-    await_on_chain(team, lambda: ann_on(operator)["verdict"] == "safe", "Ann's data is safe")
+    await_on_chain(team, lambda: ann_on(operator)["verdict"] == "safe", "Ann's data is safe", 7200)
 
 
 def laptop_backs_up(team: Team) -> Machine:
@@ -156,6 +157,8 @@ def replaces_the_first_member(team: Team) -> None:
     first, second = team.servers[:2]
     team.restart_nginx()
     own = As(Api(API_URL), (first.node.folder / "admin-token").read_text().strip())
+    await_on_chain(team, lambda: not any(deal["state"] in ("intended", "proposed", "published") for deal in second.rows("deal", "ls")),
+                   "the copies on their way, for which a member keeps its file")
     second.run("cluster", "drain", "first", "--wait")
     second.run("cluster", "remove", "first")
     check(first.node.wait_exit() == 0 and "was removed" in first.node.tail(), first.node.tail())
@@ -190,7 +193,7 @@ def laptop_resumes(team: Team, laptop: Machine) -> None:
 
 
 def a_team_outlasts_its_first_member(folder: pathlib.Path) -> None:
-    with Cluster(folder, 0) as network, contextlib.ExitStack() as cleanup:
+    with PublicCluster(folder) as network, contextlib.ExitStack() as cleanup:
         team = Team(network)
         cleanup.callback(team.stop_nginx)
         address = founds_the_cluster(team)
