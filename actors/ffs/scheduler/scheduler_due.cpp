@@ -2,7 +2,7 @@
 #include "actors/ffs/jobs/job_due.hpp"
 #include "actors/ffs/jobs/leftovers.hpp"
 #include "actors/ffs/scheduler/scheduler_state.hpp"
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "messages/support/log.hpp"
 
 namespace weir::ffs {

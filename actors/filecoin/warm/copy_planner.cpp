@@ -6,9 +6,9 @@
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/catalog/part_chain.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/payer.hpp"
 

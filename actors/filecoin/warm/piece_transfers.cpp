@@ -1,9 +1,9 @@
 #include "actors/filecoin/warm/piece_transfers.hpp"
 
 #include "actors/filecoin/warm/local_piece.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/outages.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/warm/pull_sources.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/support/uplink.hpp"

@@ -2,11 +2,11 @@
 
 #include "actors/filecoin/warm/set_chooser.hpp"
 #include "actors/model/datasets/replications.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_events.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/providers/domains.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/costs.hpp"

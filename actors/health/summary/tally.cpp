@@ -1,7 +1,7 @@
 #include "actors/health/summary/tally.hpp"
 
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/codec.hpp"

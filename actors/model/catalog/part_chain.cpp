@@ -2,8 +2,8 @@
 
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "storage/filecoin/keystore.hpp"
 

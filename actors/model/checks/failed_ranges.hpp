@@ -1,7 +1,7 @@
 #pragma once
 // The ranges that a provider has failed to return. Random ranges would miss the damage of a provider that has lost a
 // part of a piece, so the deal stores these, and each retrieval check begins with them.
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/support/committer.hpp"
 
 #include <optional>

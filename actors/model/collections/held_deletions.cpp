@@ -4,8 +4,8 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_attributes.hpp"
 #include "actors/model/contents/old_place.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "storage/records/facts.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // From the states of deals to the station of a piece and of its contents:
 // the one place where it is decided (docs/decisions 0007). Pure functions.
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "messages/types/event.hpp"
 #include "messages/types/records.hpp"
 

@@ -3,9 +3,9 @@
 #include "actors/model/datasets/dataset_options.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/ranking.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 
 #include <algorithm>
 #include <set>

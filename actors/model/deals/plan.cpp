@@ -1,10 +1,10 @@
 #include "actors/model/deals/plan.hpp"
 
 #include "actors/model/contents/rollup_rules.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/other_bytes.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>

@@ -6,7 +6,7 @@
 // answer.
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/wanted_contents.hpp"
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 
 #include <set>
 #include <span>

@@ -3,7 +3,6 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/exposed_pieces.hpp"
@@ -11,9 +10,10 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/gate/unread_twins.hpp"
+#include "actors/model/grade/copy_grade.hpp"
+#include "actors/model/grade/proof_age.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/providers/operators.hpp"
-#include "actors/model/warm/proof_age.hpp"
 #include "actors/model/warm/tables.hpp"
 
 #include <algorithm>

@@ -1,9 +1,9 @@
 #include "actors/model/pieces/piece_needs.hpp"
 
 #include "actors/model/contents/placed_sets.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
 #include "storage/records/loose_contents.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // Finds out from the deals of a content how long providers keep it, and what threatens that. Contents that share a
 // piece share the work. It judges one snapshot, and can be used on any one thread.
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/verdict/piece_risks.hpp"
 
 #include <map>

@@ -1,8 +1,8 @@
 #include "actors/model/verdict/risk_survey.hpp"
 
 #include "actors/model/checks/copy_health.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "storage/records/content_groups.hpp"
 

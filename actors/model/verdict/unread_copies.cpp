@@ -1,6 +1,6 @@
 #include "actors/model/verdict/unread_copies.hpp"
 
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/verdict/copy_inspector.hpp"
 #include "actors/model/warm/tables.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
-// Finds the warm copies whose proofs the node has not read lately: see actors/model/warm/proof_age.hpp.
-#include "actors/model/warm/proof_age.hpp"
+// Finds the warm copies whose proofs the node has not read lately: see actors/model/grade/proof_age.hpp.
+#include "actors/model/grade/proof_age.hpp"
 
 #include <map>
 

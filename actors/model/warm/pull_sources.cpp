@@ -1,7 +1,7 @@
 #include "actors/model/warm/pull_sources.hpp"
 
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "actors/model/warm/workload.hpp"
 
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "storage/records/content_groups.hpp"

@@ -1,8 +1,8 @@
 #include "actors/recovery/monitor/part_read_back.hpp"
 
 #include "actors/model/catalog/part_format.hpp"
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/providers/endpoint.hpp"
 #include "storage/encrypted/attachments.hpp"
 #include "storage/encrypted/plain_car.hpp"

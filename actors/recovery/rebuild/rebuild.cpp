@@ -316,7 +316,7 @@ result<rebuilt_node> rebuild(const std::string& words, const sources& from, cons
   for (int attempt = 1;; ++attempt) {
     WEIR_TRY(auto keys, keys_from_words(words));
     auto outcome = node_rebuilder{watched, options, folder, std::move(keys)}.run(line, payer);
-    const auto used = listed;
+    const auto used = std::exchange(listed, {});
     if (attempt == max_attempts || used.empty() || !may_have_met_a_change(outcome) || !watched.list_warm_sets(payer)
         || listed == used)
       return outcome;

@@ -1,6 +1,6 @@
 #include "node/operations/contents/views.hpp"
 
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/piece_privacy.hpp"
 
 #include <algorithm>

@@ -4,6 +4,7 @@
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/budgets/user_budgets.hpp"
 #include "actors/model/catalog/part_chain.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/store/holdings/quota.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "actors/filecoin/deals/maker/provider_trials.hpp"
 
-#include "actors/model/deals/copy_grade.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 
 #include <algorithm>
 

@@ -1,5 +1,5 @@
 // The doubts that each rule tolerates, for every combination of evidence.
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/gate/release_gate.hpp"

@@ -1,6 +1,6 @@
-#include "actors/model/deals/copy_grade.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 
-#include "actors/model/warm/proof_age.hpp"
+#include "actors/model/grade/proof_age.hpp"
 #include "storage/records/copy_evidence.hpp"
 
 #include <set>
