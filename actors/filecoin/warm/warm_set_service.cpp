@@ -21,6 +21,8 @@ namespace {
 constexpr std::size_t deals_per_transaction = 256;
 /// Between two requests for a removal or a termination, each of which has a fee if it succeeds.
 constexpr epoch_delta request_interval = 30;
+/// A provider that has not ended a set after so many requests has had its time, whatever the node's clock says.
+constexpr unsigned max_termination_requests = 8;
 /// Lets the command that has ended one deal end its others, so that they share a fee.
 constexpr epoch_delta removal_delay = 2;
 /// A provider that has refused a large removal gets small ones for this long. It may be upgraded meanwhile.
@@ -42,6 +44,7 @@ private:
     std::optional<std::uint64_t> last_removal; ///< its first id. A repetition has no further fee.
     std::map<deal_uuid, unix_ms> overdue_since;
     unix_ms closed_since{};
+    unsigned termination_requests = 0;
   };
 
   static std::vector<event_kind> watched_events() {
@@ -375,7 +378,8 @@ private:
   task<nothing> terminate(release_permit /* permit */, set_record set) {
     crash_point("warm.closed");
     WEIR_AWAIT(const auto at, contracts_with(contract_parts::none));
-    const bool has_waited = has_waited_since(sets_[set.id].closed_since, set.id);
+    const bool has_waited = has_waited_since(sets_[set.id].closed_since, set.id)
+                            || sets_[set.id].termination_requests >= max_termination_requests;
     if (has_waited && current_epoch() - set.closed_at >= epochs_per_day) {
       WEIR_AWAIT_CHECK(
           send("warm-terminate-" + set.id, "warm-terminate", set.payer, ethereum::termination_call(at, set.data_set)));
@@ -385,6 +389,7 @@ private:
     WEIR_CO_TRY(const auto holder, newest()->get<provider>(set.provider));
     const terminate_set request{holder.value.service_url, set.data_set,
                                 ethereum::permit_termination(*key, at, set.data_set)};
+    ++sets_[set.id].termination_requests;
     WEIR_AWAIT_CHECK(call(request));
     crash_point("warm.terminating");
     co_return nothing{};
