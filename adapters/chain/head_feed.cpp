@@ -126,6 +126,16 @@ struct head_feed::core : std::enable_shared_from_this<core> {
     });
   }
 
+  /// Repeats the call while the answer may be that of a backend which is behind `height`. Another may be next.
+  void ask_reaching(const rpc_call& call, epoch height, std::function<void(core&, result<tipset>)> then,
+                    int tries = 4) {
+    ask(call, [call, height, then = std::move(then), tries](core& c, result<tipset> got) {
+      const bool is_behind =
+          got ? got->height < height : got.error().message.find("greater than start") != std::string::npos;
+      is_behind&& tries > 1 ? c.ask_reaching(call, height, then, tries - 1) : then(c, std::move(got));
+    });
+  }
+
   /// Whether the node has the chain that it had, and the genesis that it told.
   using compared = std::function<void(core&, const status&, const result<tipset>& genesis)>;
   void compare(compared then) {
@@ -134,11 +144,14 @@ struct head_feed::core : std::enable_shared_from_this<core> {
       if (!same || !c.who.has_landmark())
         return then(c, same, genesis);
       // The landmark moves on if another comparison ends first.
-      c.ask(call_of(chain::get_head{}), [then, genesis, known = c.who](core& c, const result<tipset>& head) {
-        c.ask(tipset_call(known.landmark_height()), [then, genesis, head, known](core& c, const result<tipset>& there) {
-          then(c, known.compare_past(head, there), genesis);
-        });
-      });
+      const auto height = c.who.landmark_height();
+      c.ask_reaching(call_of(chain::get_head{}), height,
+                     [then, genesis, height, known = c.who](core& c, const result<tipset>& head) {
+                       c.ask_reaching(tipset_call(height), height,
+                                      [then, genesis, head, known](core& c, const result<tipset>& there) {
+                                        then(c, known.compare_past(head, there), genesis);
+                                      });
+                     });
     });
   }
 

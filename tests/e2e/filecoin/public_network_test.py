@@ -137,6 +137,16 @@ def holders_without_an_address_are_replaced(folder: pathlib.Path) -> None:
         check(found.returncode == 0 and "1 path" in found.stdout, found.stdout + found.stderr)
 
 
+def a_node_starts_although_every_second_answer_is_stale(folder: pathlib.Path) -> None:
+    with laptop_in(folder) as laptop:
+        laptop.set_backend(stuck=True, every=2)
+        laptop.pass_time(DAY)
+        for _ in range(2):
+            laptop.stay_off(16 * HOUR)
+            laptop.await_idle()
+            check(laptop.get("/node")["epoch"] == laptop.network.head, "the node does not follow the chain")
+
+
 def stray_sets_are_drained_and_ended(folder: pathlib.Path) -> None:
     with laptop_with_safe_file(folder) as laptop:
         run_incidents(laptop, 2)
@@ -153,4 +163,5 @@ if __name__ == "__main__":
     run_tests([deposits_go_on_after_a_receipt_is_forgotten, a_withdrawal_without_a_receipt_is_not_deposited_again,
                a_refused_deposit_is_no_funds_and_becomes_a_condition, dust_of_fil_is_no_gas, a_lagging_backend_delays_no_addition,
                a_stuck_backend_makes_no_provider_miss_a_proof, when_all_holders_fall_silent_the_repair_follows_finality,
-               a_refused_addition_backs_off_and_goes_elsewhere, holders_without_an_address_are_replaced, stray_sets_are_drained_and_ended])
+               a_refused_addition_backs_off_and_goes_elsewhere, holders_without_an_address_are_replaced, stray_sets_are_drained_and_ended,
+               a_node_starts_although_every_second_answer_is_stale])
