@@ -130,8 +130,7 @@ struct head_feed::core : std::enable_shared_from_this<core> {
   void ask_reaching(const rpc_call& call, epoch height, std::function<void(core&, result<tipset>)> then,
                     int tries = 4) {
     ask(call, [call, height, then = std::move(then), tries](core& c, result<tipset> got) {
-      const bool is_behind =
-          got ? got->height < height : got.error().message.find("greater than start") != std::string::npos;
+      const bool is_behind = got ? got->height < height : got.error().code == errc::chain_error;
       is_behind&& tries > 1 ? c.ask_reaching(call, height, then, tries - 1) : then(c, std::move(got));
     });
   }
