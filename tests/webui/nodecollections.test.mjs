@@ -1,6 +1,6 @@
 // The file manager and the pages of users, keys and jobs, in Chromium against a real node. WEIR names the binary.
 import assert from 'node:assert/strict'
-import { mkdirSync, renameSync, rmSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { after, before } from 'node:test'
 import { test } from './cases.mjs'
@@ -109,8 +109,8 @@ test('the operator creates a backup, and finds its renamed and deleted files', {
   await page.waitForSelector('tr:has-text("draft.txt"):has-text("Renamed to thesis.txt")')
   await page.screenshot({ path: shotPath('find') })
   await press('draft-2.txt')
-  await press('Restore')
-  await page.waitForSelector('tr:has-text("draft-2.txt"):has-text("Present")')
+  const [restored] = await Promise.all([page.waitForEvent('download'), press('Restore')])
+  assert.equal(readFileSync(await restored.path(), 'utf8'), 'draft-2.txt')
   assert.deepEqual(faults, [])
   await context.close()
 })
