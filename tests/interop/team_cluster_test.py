@@ -158,7 +158,7 @@ def replaces_the_first_member(team: Team) -> None:
     team.restart_nginx()
     own = As(Api(API_URL), (first.node.folder / "admin-token").read_text().strip())
     await_on_chain(team, lambda: not any(deal["state"] in ("intended", "proposed", "published") for deal in second.rows("deal", "ls")),
-                   "the copies on their way, for which a member keeps its file")
+                   "the pending copies, for which a member keeps its file")
     second.run("cluster", "drain", "first", "--wait")
     second.run("cluster", "remove", "first")
     check(first.node.wait_exit() == 0 and "was removed" in first.node.tail(), first.node.tail())

@@ -69,7 +69,7 @@ result<credentials::operator_credentials> end_made_credentials(const request_con
   return c.who.admin ? all : credentials::operator_credentials{};
 }
 
-/// A password that the user has chosen herself does not end with whoever made her key.
+/// A password that the user sets is not revoked when the maker of their key is removed.
 status mark_password(const caller& who, const records::reader& state, user& changed, transaction_builder& t) {
   WEIR_TRY(auto by, credentials::maker_of(who, state));
   if (who.owner == changed.name)

@@ -17,7 +17,7 @@ struct automatic_move {
   /// The tokens in the wallet that `auto_deposit` asks to deposit.
   token_amount waiting{};
   epoch waiting_since = no_epoch;
-  problem obstacle{}; ///< why those are not on their way
+  problem obstacle{}; ///< why they are not being deposited
   std::string remedy{};
 
   /// What the forecast may count as funds.
