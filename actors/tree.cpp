@@ -284,7 +284,8 @@ private:
             options.pieces,
             options.limits,
             options.min_free,
-            options.offload_early};
+            options.offload_early,
+            parts.cluster != nullptr};
   }
 
   std::shared_ptr<const dataset_backends> backends() const {

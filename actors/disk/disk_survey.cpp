@@ -75,6 +75,8 @@ public:
     }
     if (found_.outlook.offloads)
       WEIR_CHECK(add_blocks());
+    if (found_.outlook.offloads && policy_.is_member)
+      WEIR_CHECK(add_replicated_blocks());
     std::ranges::sort(found_.safe, {}, &disk_survey::safe_file::written);
     std::ranges::sort(found_.early, {}, &disk_survey::safe_file::written);
     std::ranges::sort(found_.downloaded, {}, &disk_survey::safe_file::written);
@@ -136,15 +138,45 @@ private:
     return {};
   }
 
+  bool holds_blocks(const content_set& set, bool is_holder) const {
+    return is_holder || shelf_.ledger().holds_anything(set.sample.id);
+  }
+
+  /// A member keeps the blocks of packed contents until enough members hold their piece. If it lacks the piece, the
+  /// blocks are its copy, and an offload frees them.
+  status add_replicated_blocks() {
+    std::map<cid, std::uint64_t> by_piece;
+    const auto is_packed = [](const content& c) {
+      return c.state >= content_state::packed && c.state <= content_state::degraded;
+    };
+    const auto add = [&](const content_set& set, bool is_holder) -> result<bool> {
+      if (!is_packed(set.sample) || !holds_blocks(set, is_holder))
+        return true;
+      WEIR_TRY(const auto places, places_of(state_, set.sample.id));
+      if (places.parts.size() == 1)
+        by_piece[places.parts[0].piece] += set.dag_size;
+      return true;
+    };
+    WEIR_CHECK(each_possible_holder(state_, shelf_.ledger(), is_packed, add));
+    for (const auto& [id, size] : by_piece) {
+      WEIR_TRY(const auto p, state_.get<piece>(id));
+      if (shelf_.has_file(id))
+        found_.outlook.offloadable += size;
+      else if (p.value.local)
+        WEIR_CHECK(add_local_file(p.value, size));
+    }
+    return {};
+  }
+
   /// A content whose piece has no local file keeps blocks of its own. It is a duplicate of offloaded data, or the rest
   /// of a sparse piece.
   status add_blocks() {
     std::map<cid, held_blocks> by_piece;
     const auto is_active = [](const content& c) { return c.state == content_state::active; };
-    WEIR_CHECK(each_possible_holder(state_, shelf_.ledger(), is_active, [&](const content_set& set) -> result<bool> {
+    const auto add = [&](const content_set& set, bool is_holder) -> result<bool> {
       const bool is_local_group = set.is_group() && set.sample.local; // its sample may be inside its CID
       const bool is_new = !set.is_group() && set.sample.local && awaits_first_copies(set.sample);
-      if ((!is_active(set.sample) && !is_new) || (!is_local_group && !shelf_.ledger().holds_anything(set.sample.id)))
+      if ((!is_active(set.sample) && !is_new) || (!is_local_group && !holds_blocks(set, is_holder)))
         return true;
       WEIR_TRY(const auto places, places_of(state_, set.sample.id));
       const auto at =
@@ -157,7 +189,8 @@ private:
       else if (!is_new)
         (set.sample.local ? by_piece[at->piece].local : by_piece[at->piece].offloaded) += set.dag_size;
       return true;
-    }));
+    };
+    WEIR_CHECK(each_possible_holder(state_, shelf_.ledger(), is_active, add));
     for (const auto& [id, size] : by_piece) {
       WEIR_TRY(const auto p, state_.get<piece>(id));
       WEIR_TRY(const auto deals, deals_of_piece(state_, id));
@@ -282,7 +315,7 @@ result<std::uint64_t> size_of_awaited_pieces(const records::reader& state, piece
     if (!p.value.local || p.value.state != piece_state::built || shelf.has_file(p.value.cid))
       return;
     const auto object = state.get<cluster::replicated_object>(cluster::piece_object(p.value.cid));
-    if (object && std::ranges::count(object->value.allocations, member) > 0)
+    if (!object || std::ranges::count(object->value.allocations, member) > 0)
       size += room_to_fetch(p.value);
   }));
   return size;

@@ -16,6 +16,7 @@ struct disk_policy {
   selection_limits limits;
   std::uint64_t min_free = 0; ///< new data leaves this much free
   bool offloads_early = false;
+  bool is_member = false; ///< of a cluster
 };
 
 struct disk_survey {
@@ -37,7 +38,7 @@ struct disk_survey {
 
 result<packing_backlog> read_backlog(const records::reader& state);
 /// The pieces that another member has built and this one has still to copy. Its blocks stay until then, so for its
-/// disk that copy is the packing.
+/// disk that copy is the packing. A piece that is not allocated yet counts on every member.
 result<std::uint64_t> size_of_awaited_pieces(const records::reader& state, piece_shelf& shelf,
                                              const std::string& member);
 

@@ -116,17 +116,17 @@ status release_packed_groups(const domain& d, piece_shelf& shelf, const cid& pie
 } // namespace
 
 status each_possible_holder(const records::reader& state, const block_ledger& ledger,
-                            const records::group_filter& wanted, const records::set_visitor& visit) {
+                            const records::group_filter& wanted, const holder_visitor& visit) {
   constexpr std::size_t max_holders = 1024;
   std::vector<content_id> holders{content_id{}};
   do {
     if (holders.size() > max_holders)
-      return records::each_set_if(state, wanted, visit);
+      return records::each_set_if(state, wanted, [&visit](const content_set& set) { return visit(set, false); });
     WEIR_TRY(auto next, ledger.next_holder(holders.back()));
     holders.push_back(std::move(next));
   } while (!holders.back().value.empty());
   return each_share(state, std::span{holders}.subspan(1, holders.size() - 2),
-                    [&visit](set_share share) { return visit(std::move(share.set)); });
+                    [&visit](const set_share& share) { return visit(share.set, true); });
 }
 
 status check_running(const domain& d) {
@@ -206,7 +206,7 @@ status release_all_dropped_blocks(const domain& d, piece_shelf& shelf, block_rel
   const auto& ledger = shelf.ledger();
   const auto is_dropped = [](const content& shared) { return !shared.local; };
   status first_failure;
-  WEIR_CHECK(each_possible_holder(*d.look(), ledger, is_dropped, [&](const content_set& set) -> result<bool> {
+  WEIR_CHECK(each_possible_holder(*d.look(), ledger, is_dropped, [&](const content_set& set, bool) -> result<bool> {
     WEIR_CHECK(check_running(d));
     if (!set.sample.local && may_hold_blocks(d, ledger, set))
       if (auto released = release_dropped_blocks(d, shelf, set.key(), pass); first_failure)

@@ -20,9 +20,11 @@ struct block_release_pass {
   held_contents held{};
 };
 
+/// `is_holder` is true if a member of the set is known to hold blocks, and false if that was not checked.
+using holder_visitor = std::function<result<bool>(const content_set& set, bool is_holder)>;
 /// Visits at least the sets that hold blocks and pass the filter. Usually few do, while the contents can be millions.
 status each_possible_holder(const records::reader& state, const block_ledger& ledger,
-                            const records::group_filter& wanted, const records::set_visitor& visit);
+                            const records::group_filter& wanted, const holder_visitor& visit);
 
 /// errc::cancelled once the node is stopping.
 status check_running(const domain& d);

@@ -1,4 +1,5 @@
 // The services `member_registrar`, `leader_registrar` and `index_copier`.
+#include "actors/disk/disk_survey.hpp"
 #include "actors/model/replicas/batches.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/holdings/ledger.hpp"
@@ -78,6 +79,49 @@ TEST_F(registrars, blocks_are_replicated_until_enough_copies_of_their_piece_are_
   EXPECT_FALSE(is_registered(content_object(stored_content)));
   EXPECT_TRUE(is_registered(packed));
   EXPECT_FALSE(holds_blocks());
+}
+
+TEST_F(registrars, the_blocks_of_a_packed_content_count_as_room_that_returns) {
+  store_and_pack();
+  const auto shelf = domain_tree.shelf.lock();
+  const auto offloadable = [&] {
+    const disk_policy policy{.keep_free = 1, .is_member = true};
+    return survey_disk(*records->snapshot(), *shelf, policy, chain->head).value_or({}).outlook.offloadable;
+  };
+  const auto file = shelf->path_of(all<piece>().at(0).cid);
+  const auto blocks_size = get<content>(stored_content).dag_size;
+  ASSERT_TRUE(holds_blocks());
+  EXPECT_EQ(offloadable(), allocated_bytes(file) + blocks_size);
+  std::filesystem::remove(file); // as on a member that has not copied the piece
+  EXPECT_EQ(offloadable(), blocks_size);
+}
+
+TEST_F(registrars, a_new_piece_keeps_its_room_on_a_member_before_it_is_allocated) {
+  const auto packed = store_and_pack();
+  const auto shelf = domain_tree.shelf.lock();
+  lead(false);
+  commit([&](transaction_builder& t) {
+    t.erase(get<replicated_object>(packed)).erase(get<replica>({packed, "self"}));
+    return status{};
+  });
+  std::filesystem::remove(shelf->path_of(all<piece>().at(0).cid));
+  EXPECT_EQ(size_of_awaited_pieces(*records->snapshot(), *shelf, "self").value_or(0),
+            room_to_fetch(all<piece>().at(0)));
+}
+
+TEST_F(registrars, deals_that_waited_for_room_on_a_member_go_on_when_it_has_the_piece) {
+  add_providers(6);
+  lead();
+  upload("file", random_bytes(10'000));
+  context->settings.ack_replicas = 2;
+  ASSERT_TRUE(close_global()); // both members report 1,000 free bytes
+  pass_seconds(20);
+  ASSERT_EQ(all<piece>().at(0).problem.code, errc::disk_full);
+  ASSERT_TRUE(all<deal>().empty());
+  add_copy_of_other(piece_object(all<piece>().at(0).cid));
+  pass_seconds(1);
+  live(3); // fewer epochs than a retry takes
+  EXPECT_FALSE(all<deal>().empty()) << all<piece>().at(0).problem.message;
 }
 
 TEST_F(registrars, a_follower_keeps_the_blocks_and_a_new_leader_ends_their_replication) {

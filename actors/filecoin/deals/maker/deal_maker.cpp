@@ -5,6 +5,7 @@
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/replicas/replicas.hpp"
 #include "actors/model/transfers/requests.hpp"
 #include "actors/model/warm/pull_sources.hpp"
 #include "actors/store/holdings/disk_account.hpp"
@@ -75,7 +76,7 @@ std::vector<event_kind> deal_maker::kinds() {
   return {piece_built,          piece_approved, content_wanted,      provider_seen,  provider_changed, chain_back,
           message_landed,       wallet_created, replication_changed, deal_activated, metrics_updated,  user_changed,
           deal_published,       deal_rejected,  deal_failed,         deal_slashed,   deal_unhealthy,   payments_resumed,
-          warm_account_changed, deal_expired,   store_damaged,       store_repaired, deal_checked};
+          warm_account_changed, deal_expired,   store_damaged,       store_repaired, deal_checked,     replica_stored};
 }
 
 /// Marks all pieces that are not placed, and all contents whose terms are open. Placed pieces wait for their renewals.
@@ -110,6 +111,10 @@ void deal_maker::on_event(const event& e) {
   case store_damaged: // a block is no piece
   case store_repaired:
     return scheduler_.mark_piece(cid_of(e.subject));
+  case replica_stored: // the deals may have been postponed because too few members had room for the piece
+    if (const cluster::object_id object{e.subject}; cluster::kind_of(object) == cluster::object_kind::piece)
+      scheduler_.mark_piece(cid_of(cluster::name_of(object)));
+    return;
   case content_wanted:
     return scheduler_.mark_content(content_id{e.subject});
   case replication_changed:
