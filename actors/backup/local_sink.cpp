@@ -138,8 +138,15 @@ task<nothing> local_sink::close(const folder_sync::run_report& report, const sta
   if (has_failed != had_failed || (is_retry && got_further) || (trigger_ == "folder" && has_new_mounts))
     WEIR_AWAIT_CHECK(begin_run());
   if (number_ != 0)
-    WEIR_AWAIT_CHECK(ask(collections::end_run_request{
-        {into_.id.value}, number_, outcome, report.mount_points, outcome.reached_end, report.is_backup}));
+    WEIR_AWAIT_CHECK(ask(collections::end_run_request{{into_.id.value},
+                                                      number_,
+                                                      outcome,
+                                                      report.mount_points,
+                                                      outcome.reached_end,
+                                                      report.is_backup,
+                                                      report.mounted_folders,
+                                                      report.deleted_excluded,
+                                                      report.allows_deletions}));
   co_return nothing{};
 }
 

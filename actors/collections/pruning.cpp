@@ -57,7 +57,23 @@ struct permitted_version {
 /// The runs of a collection that stay whole until a later one is safe.
 class spared_runs {
 public:
-  spared_runs(const records::reader& state, std::vector<unix_ms> ends) : state_{state}, ends_{std::move(ends)} {}
+  /// Without the catalog no run becomes safe, so only the run before a loss is spared.
+  static result<spared_runs> of(const domain& env, const records::reader& state, const collection_id& id) {
+    spared_runs made{state};
+    WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
+    if (settings.catalog) {
+      WEIR_TRY(made.ends_, spared_run_ends(state, id));
+    }
+    WEIR_TRY(const auto marks, marks_of(state, id));
+    WEIR_TRY(const auto before_loss, state.find<sync_run>({id, ~marks.loss.spared_run}));
+    made.before_loss_ = before_loss ? before_loss->value.ended : unix_ms{};
+    return made;
+  }
+
+  /// Whether the run before an open `coverage_loss` has left it. No budget ends that.
+  bool precedes_loss(const entry_version& old) const {
+    return before_loss_.value != 0 && old.entry.modified <= before_loss_ && before_loss_ < old.replaced;
+  }
 
   /// A deleted file is not spared while the collection waits for a rent budget, because its rent could keep every later
   /// run from becoming safe. Its held deletion keeps the copies until then.
@@ -71,6 +87,8 @@ public:
   }
 
 private:
+  explicit spared_runs(const records::reader& state) : state_{state} {}
+
   status read_budget(const collection_id& id) {
     return records::each_collection_share(state_, id, [this](const records::collection_share& share) -> result<bool> {
       const auto key = share.group.value.empty() ? share.content.value : records::set_key(share.group);
@@ -88,6 +106,7 @@ private:
 
   const records::reader& state_;
   std::vector<unix_ms> ends_;
+  unix_ms before_loss_{};
   bool has_read_budget_ = false, is_over_budget_ = false;
 };
 
@@ -228,7 +247,12 @@ private:
       const auto newer = successors_of(old.entry);
       WEIR_TRY(const auto permit, ask({old.entry, newer, *time, *latest, head_when_replaced(old).lead}));
       WEIR_TRY(const bool is_spared, permit ? spared_.keeps(old, is_deleted_) : result<bool>{false});
-      if (is_spared) {
+      if (permit && spared_.precedes_loss(old)) {
+        add_outcome(due, {.held = 1,
+                          .held_because = old.entry.path
+                                          + ": Its run stays whole until the backup covers as much again, or until "
+                                            "`weir collection acknowledge`."});
+      } else if (is_spared) {
         add_outcome(due,
                     {.held = 1, .held_because = old.entry.path + ": Its run stays whole until a later run is safe."});
         due.waits_for_copies = due.waits_for_copies || is_deleted_; // a budget may refuse them later
@@ -323,12 +347,6 @@ result<transaction_builder> expire_entry(const records::reader& state, const col
   return remove_entry(state, id, path, false, when);
 }
 
-/// Without the catalog no run becomes safe, so none is spared.
-result<std::vector<unix_ms>> runs_to_spare(const domain& env, const records::reader& state, const collection_id& id) {
-  WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
-  return settings.catalog ? spared_run_ends(state, id) : result<std::vector<unix_ms>>{std::vector<unix_ms>{}};
-}
-
 void keep_earlier_time(unix_ms& time, unix_ms other) {
   if (other.value != 0 && (time.value == 0 || other < time))
     time = other;
@@ -356,8 +374,7 @@ result<prune_scan> find_due_paths(const domain& env, const records::reader& stat
                                   const std::string& after, const change_time& now) {
   if (!has_expiry(policy))
     return prune_scan{};
-  WEIR_TRY(auto ends, runs_to_spare(env, state, policy.collection));
-  spared_runs spared{state, std::move(ends)};
+  WEIR_TRY(auto spared, spared_runs::of(env, state, policy.collection));
   prune_scan scan{.next = after};
   path_cursor paths{state, policy.collection, {}, std::ranges::none_of(policy.lifecycle, expires_current_files)};
   for (std::size_t scanned = 0; scanned < max_scanned_paths && scan.paths.size() < max_pruned_at_once; ++scanned) {
@@ -376,8 +393,7 @@ result<transaction_builder> prune_paths(const domain& env, const records::reader
                                         prune_outcome& removed) {
   removed = {};
   WEIR_TRY(const auto policy, policy_of(state, id));
-  WEIR_TRY(auto ends, runs_to_spare(env, state, id));
-  spared_runs spared{state, std::move(ends)};
+  WEIR_TRY(auto spared, spared_runs::of(env, state, id));
   records::transaction_batch batch{state};
   std::vector<entry_version> gone;
   // The oldest range goes first, so that the delete markers of the next one are then at the end of the history.

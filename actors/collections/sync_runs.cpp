@@ -1,6 +1,8 @@
 #include "actors/collections/sync_runs.hpp"
 
 #include "actors/collections/collection_service.hpp"
+#include "actors/collections/coverage_loss.hpp"
+#include "actors/collections/future_dates.hpp"
 #include "actors/model/collections/append_only.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/credentials/grants.hpp"
@@ -86,7 +88,8 @@ void thin_runs(const std::vector<sync_run>& runs, const run_marks& marks, transa
   // The catalog may have only these of the runs that are safe, and a change of their records would not be in it.
   const auto last_ended = std::ranges::find_if(runs, has_reached_end);
   const auto is_needed = [&](const sync_run& run) {
-    return run.number == marks.safe_run || (last_ended != runs.end() && run.number == first_equal_run(*last_ended));
+    return run.number == marks.safe_run || run.number == marks.recoverable_run || run.number == marks.loss.spared_run
+           || (last_ended != runs.end() && run.number == first_equal_run(*last_ended));
   };
   if (runs.size() >= recent_runs && !is_needed(runs[recent_runs - 1]))
     if (auto shortened = runs[recent_runs - 1]; drop_details(shortened.outcome))
@@ -167,9 +170,11 @@ status record_totals(const records::reader& state, const std::vector<sync_run>& 
   return {};
 }
 
-task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
+/// `survey` is set for a run of a backup that has reached its end.
+task<run_view> commit_end_of_run(const request_context& c, const end_run_request& q,
+                                 std::optional<coverage_survey> survey) {
   return c.commit<run_view>(
-      [&c, &q](const records::reader& state, run_view& out) -> result<transaction_builder> {
+      [&c, &q, survey = std::move(survey)](const records::reader& state, run_view& out) -> result<transaction_builder> {
         WEIR_TRY(const auto parent, find_collection(c.who, state, q.id));
         WEIR_TRY(const auto before, state.find<sync_run>({parent.id, ~q.run}));
         if (!before)
@@ -202,9 +207,34 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& q) {
         }
         out = run_view::of(run);
         announce_run(parent, out, t.update(*before, run));
+        if (survey) {
+          WEIR_TRY(const auto marks, marks_of(state, parent.id));
+          WEIR_CHECK(record_coverage(state, parent, judge_coverage(marks, *survey, q), t));
+        }
         return t;
       },
       {.patient = false});
+}
+
+task<run_view> on_end_run(const request_context& c, const end_run_request& given) {
+  constexpr std::size_t max_mounted_folders = 16;
+  auto q = given;
+  q.mounted_folders.resize(std::min(q.mounted_folders.size(), max_mounted_folders));
+  for (auto& folder : q.mounted_folders)
+    folder = run_text(folder);
+  WEIR_CO_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
+  WEIR_CO_TRY(const bool has_marks, has_coverage_marks(*c.newest(), c.env().archive.get()));
+  const bool is_own = !credentials::grant_use_of(c.who);
+  if (is_own)
+    WEIR_AWAIT_CHECK(correct_future_dates(c, parent.id, q.run));
+  std::optional<coverage_survey> survey;
+  if (is_own && has_marks && q.is_backup && q.outcome.problem.empty()
+      && q.reached_end.value_or(q.outcome.failed == 0)) {
+    const auto read = [state = c.newest(), id = parent.id, q] { return survey_coverage(*state, id, q); };
+    WEIR_AWAIT(survey, c.run_blocking(pool_lane::read, read));
+  }
+  WEIR_AWAIT(auto ended, commit_end_of_run(c, q, std::move(survey)));
+  co_return ended;
 }
 
 void describe_outcome(schema::builder& f, sync_outcome& outcome) {
@@ -284,11 +314,15 @@ void end_run_request::describe(schema::builder& f) {
   f("mountPoints", mount_points, "After a whole walk: all folders below the source that are or may be mount points.");
   f("reachedEnd", reached_end, "It walked its whole source and tried every file. By default, true if nothing failed.");
   f("isBackup", is_backup, "It is a run of a backup.");
+  f("mountedFolders", mounted_folders, "The first 16 folders with stored files that it left out as mount points.");
+  f("deletedExcluded", deleted_excluded, "The number of the deleted files that are excluded.");
+  f("allowsDeletions", allows_deletions, "Whatever it has deleted or overwritten is meant, and raises no warning.");
 }
 
 void serve_runs(service& s) {
   s.serve(on_begin_run);
   s.serve(on_end_run);
+  s.serve(acknowledge_loss);
 }
 
 result<std::vector<sync_run>> runs_of(const records::reader& state, const collection_id& id) {
@@ -379,6 +413,7 @@ result<std::vector<unix_ms>> spared_run_ends(const records::reader& state, const
   constexpr std::ptrdiff_t max_newest = 7;
   WEIR_TRY(const auto marks, marks_of(state, id));
   std::vector<unix_ms> ends;
+  unix_ms recoverable_end{};
   std::uint64_t previous = 0;
   const auto take = [&](const stored<sync_run>& row) {
     const auto& run = row.value;
@@ -386,11 +421,15 @@ result<std::vector<unix_ms>> spared_run_ends(const records::reader& state, const
     if (run.is_backup && has_reached_end(run) && !run.thinned && !run.is_altered && first >= marks.safe_run
         && std::exchange(previous, first) != first)
       ends.push_back(run.ended);
+    if (run.is_backup && run.number == marks.recoverable_run)
+      recoverable_end = run.ended;
     return run.number > marks.safe_run;
   };
   WEIR_CHECK(state.each<sync_run>(take, {records::encode_prefix(id), {}}));
   if (const std::ptrdiff_t oldest = marks.safe_run == 0 ? 0 : 2; std::ssize(ends) > max_newest + oldest)
     ends.erase(ends.begin() + max_newest, ends.end() - oldest);
+  if (recoverable_end.value != 0)
+    ends.push_back(recoverable_end);
   return ends;
 }
 

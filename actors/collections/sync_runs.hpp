@@ -58,6 +58,9 @@ struct end_run_request : collection_request {
   std::optional<std::vector<std::string>> mount_points{};
   std::optional<bool> reached_end{}; ///< replaces that of `outcome`; clients of earlier releases do not send it
   bool is_backup = false;
+  std::vector<std::string> mounted_folders{};
+  std::uint64_t deleted_excluded = 0;
+  bool allows_deletions = false;
   void describe(schema::builder& f);
 };
 
@@ -79,8 +82,9 @@ bool was_deletion_refused(const sync_run& run);
 result<std::optional<std::vector<std::string>>> mount_points_of(const records::reader& state, const collection_id& id,
                                                                 const sync_origin& origin);
 result<run_marks> marks_of(const records::reader& state, const collection_id& id);
-/// The ends of the runs of a backup whose versions no rule removes: the newest that was safe, the next after it, and
-/// the seven newest after it. Without the later ones, a strict rule would thin each run before it became safe.
+/// The ends of the runs of a backup whose versions no rule removes: the newest that was safe, the next after it,
+/// the recoverable one and the seven newest. Without the later ones, a strict rule would thin each run before it became
+/// safe.
 result<std::vector<unix_ms>> spared_run_ends(const records::reader& state, const collection_id& id);
 
 /// Marks the runs that have left one of these versions, for the transaction in which a rule removes them.

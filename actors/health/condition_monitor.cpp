@@ -2,6 +2,7 @@
 
 #include "actors/health/commit_probe.hpp"
 #include "actors/health/conditions/data_conditions.hpp"
+#include "actors/health/outcome/backup_outcomes.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/subscription.hpp"
 
@@ -68,14 +69,23 @@ calendar_time condition_monitor::calendar_now() const {
   return {owner_.now(), chain && chain->is_receiving_heads() ? chain->evidence().head : no_epoch};
 }
 
+unix_ms condition_monitor::chain_or_wall_time() const {
+  const auto& chain = node_->env.world.chain;
+  return chain && chain->is_receiving_heads() ? chain->evidence().head_time : owner_.now();
+}
+
 /// A devnet's epochs count as running time if they pass faster than the clock.
 history_time condition_monitor::advance_time() {
   const auto& chain = node_->env.world.chain;
   const auto epochs = chain ? chain->simulated_epochs() : 0;
   const std::int64_t uptime = (owner_.self()->clock().now() - started_) / std::chrono::milliseconds{1};
-  state_.running.advance(std::max(uptime - std::exchange(counted_uptime_ms_, uptime),
-                                  (epochs - std::exchange(counted_epochs_, epochs)) * epoch_seconds * 1000),
-                         evidence_of(node_->env.world).head);
+  const auto elapsed_ms = std::max(uptime - std::exchange(counted_uptime_ms_, uptime),
+                                   (epochs - std::exchange(counted_epochs_, epochs)) * epoch_seconds * 1000);
+  state_.running.advance(elapsed_ms, evidence_of(node_->env.world).head);
+  for (const auto day : state_.days.advance(elapsed_ms, chain_or_wall_time()))
+    arrivals_.count_day(day);
+  if (chain)
+    state_.chain.follow(*chain, owner_.now());
   return {calendar_now(), state_.running.total_ms(), uptime};
 }
 
@@ -86,13 +96,19 @@ history_delays condition_monitor::delays() const {
   return {pace().count() / 2, std::min(grace, max_settle_ms), grace};
 }
 
-/// A failure ages by the chain only from the first review that lists it, so that follows at once.
+/// A failure ages by the chain only from the first review that lists it, so that follows at once. Likewise a backup
+/// advances on the day of the review that sees it.
 void condition_monitor::on_transaction(const committed& t) {
-  const auto ends_failed_run = [](const event& e) {
-    return e.kind == event_kind::queue_failed
-           || (e.kind == event_kind::collection_changed && fact_of(e, "state") == "failed");
+  const auto needs_review = [this](const event& e) {
+    if (e.kind != event_kind::collection_changed)
+      return e.kind == event_kind::queue_failed;
+    const auto state = fact_of(e, "state");
+    const auto known = arrivals_.all().find(source_key(collection_source, e.subject));
+    const bool is_backup = known != arrivals_.all().end() && known->second.outcome.is_followed;
+    return state == "failed" || !fact_of(e, "sparedRun").empty()
+           || (is_backup && (state == "complete" || state == "partial" || !fact_of(e, "recoverableRun").empty()));
   };
-  if (!is_stopped_ && std::ranges::any_of(t.events, ends_failed_run))
+  if (!is_stopped_ && std::ranges::any_of(t.events, needs_review))
     read(local_operator, disk_test::none).then([](const result<condition_report>&) {});
   if (arrivals_.on_transaction(t, [this] { return calendar_now(); }))
     save();
@@ -119,6 +135,8 @@ task<nothing> condition_monitor::read_stored() {
   stored_ = found ? std::optional{*std::move(found)} : std::nullopt;
   if (stored_)
     arrivals_.update(stored_->sources, calendar_now());
+  if (stored_ && stored_->backups)
+    arrivals_.follow_backups(*stored_->backups, day_number(chain_or_wall_time()));
   co_return nothing{};
 }
 
@@ -190,6 +208,12 @@ condition_report condition_monitor::make_report(const caller& who, cluster_surve
   tally_.reach(owner_.current_epoch());
   condition_report report{tally_.summary(who, evidence), {}, std::move(cluster)};
   auto causes = list(who, report.summary, report.cluster);
+  if (const auto& chain = node_->env.world.chain) {
+    state_.chain.excuse_first_day(*chain, now.wall, causes);
+    if (auto wrong = state_.chain.wrong_clock(*chain, now.wall); wrong && who.admin)
+      causes.push_back(*std::move(wrong));
+  }
+  name_known_causes(causes);
   sort_conditions(causes);
   const bool is_review = who.admin && !is_stopped_;
   const auto changes =

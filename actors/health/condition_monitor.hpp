@@ -51,6 +51,7 @@ public:
 private:
   history_time advance_time();
   calendar_time calendar_now() const;
+  unix_ms chain_or_wall_time() const;
   history_delays delays() const;
   std::chrono::milliseconds pace() const;
   task<nothing> read_stored();

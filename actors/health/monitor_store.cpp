@@ -13,7 +13,8 @@ constexpr const char* monitor_key = "state";
 constexpr const char* arrivals_table = "arrivals";
 
 std::string without_running_time(const monitor_state& state) {
-  return records::encode(monitor_state{state.history, state.alerts, state.notifications});
+  return records::encode(monitor_state{state.history, state.alerts, state.notifications})
+         + std::to_string(state.chain.offline_since().value) + " " + std::to_string(state.days.counted());
 }
 
 } // namespace

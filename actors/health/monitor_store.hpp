@@ -3,6 +3,8 @@
 // stop the monitor, and what cannot be written stays in memory.
 #include "actors/health/arrivals/arrival_record.hpp"
 #include "actors/health/conditions/condition_history.hpp"
+#include "actors/health/outcome/active_days.hpp"
+#include "actors/health/outcome/chain_contact.hpp"
 #include "actors/health/running_clock.hpp"
 #include "actors/health/signals/notification_schedule.hpp"
 #include "actors/support/service/service.hpp"
@@ -10,11 +12,13 @@
 namespace weir::health {
 
 struct monitor_state {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   condition_history history;
   std::vector<std::string> alerts{}; ///< the bodies of those that were not sent yet, the oldest first
   notification_schedule notifications{};
   running_clock running{};
+  active_days days{};
+  chain_contact chain{};
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -22,6 +26,8 @@ struct monitor_state {
     v("alerts", s.alerts);
     v("running", s.running);
     v("notifications", s.notifications, 2);
+    v("days", s.days, 3);
+    v("chain", s.chain, 3);
   }
 };
 

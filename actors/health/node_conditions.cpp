@@ -7,6 +7,7 @@
 #include "actors/health/conditions/funds_condition.hpp"
 #include "actors/health/conditions/policy_conditions.hpp"
 #include "actors/health/conditions/unassigned_work.hpp"
+#include "actors/health/outcome/backup_outcomes.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/deals/requests.hpp"
@@ -169,12 +170,20 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
   add("policy", find_policy_differences(*state));
   const bool auto_deposit = cluster::is_auto_deposit_on(*state, node.env.archive.get());
   add("account", find_funds_condition(*state, auto_deposit, evidence_of(node.env.world)));
+  add("sets", find_unknown_pieces(*state));
   add("deposit", find_deposit_condition(*state, auto_deposit));
   if (auto sources = find_source_conditions(*state, query.arrivals, query.now)) {
     add("runs", std::move(sources->conditions));
     findings.sources = std::move(sources->sources);
   } else {
     add("runs", sources.error());
+  }
+  if (auto outcomes =
+          find_outcome_conditions(*state, node.env.archive.get(), node.options.has_network, query.arrivals)) {
+    add("backups", std::move(outcomes->conditions));
+    findings.backups = std::move(outcomes->positions);
+  } else {
+    add("backups", outcomes.error());
   }
   if (auto outages = query.has_unsound_copies ? survey_outages(*state) : outage_survey{})
     findings.outages = *std::move(outages);

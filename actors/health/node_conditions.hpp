@@ -21,6 +21,7 @@ struct stored_findings {
   std::vector<condition> conditions;
   std::optional<outage_survey> outages; ///< unset if the deals cannot be read
   source_survey sources;
+  std::optional<backup_positions> backups; ///< unset if they cannot be read
 };
 
 /// Reads the records and the seed, and sets `outside_world::lacks_seed`. It blocks. What it cannot read becomes a

@@ -56,7 +56,9 @@ void signals::stop() {
 
 setup_check signals::reach_check() const {
   constexpr std::string_view name = "alerts";
-  const bool can_notify = desktop_ && has_notify_send();
+  const bool is_installed = desktop_ && has_notify_send();
+  const auto last = is_installed ? desktop_->last_outcome() : std::nullopt;
+  const bool can_notify = is_installed && last.value_or(status{}).ok();
   std::vector<std::string> ways;
   for (const auto& [is_set, way] :
        {std::pair{heartbeat_.has_value(), "the heartbeat's monitor"}, std::pair{alerts_.has_value(), "`alert-url`"},
@@ -64,14 +66,20 @@ setup_check signals::reach_check() const {
     if (is_set)
       ways.emplace_back(way);
   auto detail = ways.empty() ? "No alert can reach anyone." : "Alerts go to " + join_with(ways, " and ") + ".";
-  if (desktop_ && !can_notify)
+  if (desktop_ && desktop_->is_waiting())
+    detail += " A notification waits to be shown.";
+  if (is_installed && !can_notify)
+    return {name, check_status::warning,
+            detail + " The last desktop notification was not shown. " + last->error().message,
+            "Log in to a desktop as the node's user, or set `alert-url`. Then run `weir alert test`."};
+  if (desktop_ && !is_installed)
     return {name, check_status::warning, detail + " Desktop notifications need the program notify-send.",
             "Install it: Debian has it in libnotify-bin. Then run `weir alert test`."};
   if (ways.empty())
     return {name, check_status::warning, detail,
             "Set `heartbeat`, `alert-url` or `notify-desktop`, restart the node, and run `weir alert test`."};
-  if (desktop_ && desktop_->is_waiting())
-    detail += " A notification waits to be shown.";
+  if (can_notify && !last)
+    detail += " The desktop has shown none since the start, and `weir alert test` tries it.";
   return {name, check_status::ok, detail};
 }
 

@@ -203,8 +203,11 @@ result<transaction_builder> finish_orphaned_run(const records::reader& state, co
   }
   // A backup has no journal, so after a restore the journal begins after the transaction that started the run.
   const bool restored = job && run && job->value.settings.kind == "backup" && store.oldest() > run->rev;
-  return restored ? finish_run(state, key, number, "done", std::string{restored_run_marker}, now)
-                  : finish_run(state, key, number, "failed", "The run was interrupted.", now);
+  if (restored)
+    return finish_run(state, key, number, "done", std::string{restored_run_marker}, now);
+  WEIR_TRY(const bool has_advanced, job&& run ? has_stored_since(state, job->value, run->rev) : result<bool>{false});
+  return finish_run(state, key, number, "failed", "The run was interrupted.", now,
+                    {has_advanced ? errc::shutting_down : errc::none});
 }
 
 fs::path find_external_backup(const records::reader& state, const fs::path& data, unix_ms since) {

@@ -1,5 +1,6 @@
 #include "actors/jobs/interrupted_run.hpp"
 
+#include "actors/collections/entries.hpp"
 #include "actors/store/content/stretches.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -26,6 +27,16 @@ result<std::optional<transaction_builder>> continue_stretches(const records::rea
                                   {errc::shutting_down})));
   WEIR_CHECK(batch.add(request_run(batch, key, "retry", now)));
   return std::optional{std::move(batch).take()};
+}
+
+result<bool> has_stored_since(const records::reader& state, const queue_job& job, revision start) {
+  if (job.settings.kind != "folder")
+    return false;
+  WEIR_TRY(const auto target, collections::find_by_name(state, job.owner, job.settings.target));
+  if (!target)
+    return false;
+  WEIR_TRY(const auto row, state.get<collection>(target->id));
+  return row.rev > start;
 }
 
 } // namespace weir::queue

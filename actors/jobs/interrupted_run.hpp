@@ -9,4 +9,7 @@ namespace weir::queue {
 result<std::optional<transaction_builder>> continue_stretches(const records::reader& state, const queue_job& job,
                                                               std::uint64_t number, unix_ms now);
 
+/// Whether the collection of a folder job has changed since that revision.
+result<bool> has_stored_since(const records::reader& state, const queue_job& job, revision start);
+
 } // namespace weir::queue

@@ -170,6 +170,8 @@ private:
       return finish_orphan(*job);
     else if (job->paused || job->due.value == 0)
       return nothing{};
+    else if (is_due_too_late(*job, now()))
+      return correct_schedule(item, wakeup_time(*job));
     else if (job->due > now())
       mark_at(item, wakeup_time(*job));
     else if (has_room_for(*job))
@@ -185,6 +187,16 @@ private:
     constexpr std::int64_t max_wait_ms = 60'000;
     const bool is_nightly = job.settings.no_watch || !job.settings.at.empty();
     return is_nightly ? std::min(job.due, unix_ms{now().value + max_wait_ms}) : job.due;
+  }
+
+  /// The event of a correction marks the job. The chain may have to show first which clock was wrong.
+  task<nothing> correct_schedule(const std::string& item, unix_ms wakeup) {
+    mark_at(item, wakeup);
+    if (env().has_chain())
+      mark_at(item, current_epoch() + 1);
+    return commit([this, key = key_of(item)](const records::reader& state) {
+      return correct_due_time(state, key, clock_reading{env()});
+    });
   }
 
   task<nothing> finish_orphan(queue_job job) {

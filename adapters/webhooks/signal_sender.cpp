@@ -17,19 +17,6 @@ std::string escaped_for_chat(std::string_view text) {
   return out;
 }
 
-http::client_request request_of_signal(const send_signal& signal) {
-  http::client_request request;
-  request.url = signal.url;
-  request.max_body = 1U << 20;
-  request.timeout = std::chrono::seconds{20};
-  if (!signal.body.empty()) {
-    request.verb = "POST";
-    request.fields.set("Content-Type", "application/json");
-    request.body = http::owned_bytes{std::string{signal.body}};
-  }
-  return request;
-}
-
 signal_sender_actor::behavior_type signal_sender(signal_sender_actor::pointer self, http::client* client) {
   return {[self, client](const send_signal& signal) {
     auto answer = self->make_response_promise<signal_response>();
@@ -44,6 +31,19 @@ signal_sender_actor::behavior_type signal_sender(signal_sender_actor::pointer se
 }
 
 } // namespace
+
+http::client_request request_of_signal(const send_signal& signal) {
+  http::client_request request;
+  request.url = signal.url;
+  request.max_body = 1U << 20;
+  request.timeout = std::chrono::seconds{20};
+  if (!signal.body.empty()) {
+    request.verb = "POST";
+    request.fields.set("Content-Type", "application/json");
+    request.body = http::owned_bytes{std::string{signal.body}};
+  }
+  return request;
+}
 
 signal_sender_actor spawn_signal_sender(loop::host& host, http::client& client) {
   return host.spawn(signal_sender, &client);

@@ -288,6 +288,9 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   revoke @22 (request :CollectionsRevokeRequest);
   # End a user's access, and the S3 keys that she has made for it.
   # `collections.revoke`. For a user and the operator.
+  acknowledge @23 (request :CollectionsAcknowledgeRequest);
+  # Accept that a backup covers less than it did. It ends the warning `backup-covers-less`, and the retention rule applies to the run before the loss again.
+  # `collections.acknowledge`. For any caller. An FFS token needs the scope `store`.
 }
 
 interface ConditionsApi @0xdbe95220501e1705 {
@@ -2007,6 +2010,10 @@ struct CollectionWouldRemove @0xb48a26c3314dc8e6 {
   heldBecause @5 :Text; # The path of the first of them, and the reason.
 }
 
+struct CollectionsAcknowledgeRequest @0xd7efbaa4d1b1b132 {
+  id @0 :Text; # The id or the name of the collection.
+}
+
 struct CollectionsBeginRunRequest @0xf8543053fe13a29b {
   id @0 :Text; # The id or the name of the collection.
   host @1 :Text; # The name of the machine that has the source.
@@ -2099,6 +2106,9 @@ struct CollectionsEndRunRequest @0xf0edda713646235a {
   busy @11 :UInt64; # The number of files that were rewritten while they were read, and are stored as read.
   reachedEnd @12 :OptionalBool; # It walked its whole source and tried every file. By default, true if nothing failed.
   isBackup @13 :Bool; # It is a run of a backup.
+  mountedFolders @14 :List(Text); # The first 16 folders with stored files that it left out as mount points.
+  deletedExcluded @15 :UInt64; # The number of the deleted files that are excluded.
+  allowsDeletions @16 :Bool; # Whatever it has deleted or overwritten is meant, and raises no warning.
 }
 
 struct CollectionsGetRequest @0xaac9f335c75eace3 {
@@ -6145,13 +6155,15 @@ struct RunFailure @0xc5b91034babffe56 {
 }
 
 struct RunSafety @0xb82805af217ec2c6 {
-  safe @0 :SyncRun; # The newest run that the seed words would bring back whole.
+  safe @0 :SyncRun; # The newest run that the seed words would bring back whole, with all its copies.
   newest @1 :SyncRun; # The newest run, in any state.
   pendingFiles @2 :UInt64; # The collection's present files whose first copies are being made.
   laterChanges @3 :Bool; # A later run than the safe one has reached its end, and has changed something.
   expected @4 :Bool; # That run is a backup's, which `buckets.flush` sends at once with its names.
   obstacle @5 :Text; # Why no run can become safe; empty if one can.
   awaitsCatalog @6 :Bool; # The files of that run are safe, but no readable part of the catalog has it.
+  recoverable @7 :SyncRun; # The newest run that they would bring back whole from at least one copy.
+  shortfall @8 :Text; # What that run lacks, as a sentence. Empty if it is safe, or if it only follows the safe one in the usual way.
 }
 
 struct S3Key @0xdf2fdc0d0853a3eb {
@@ -6616,7 +6628,7 @@ struct TokensRevokeRequest @0xf4376666a77ab247 {
 }
 
 struct TopUp @0xfd23d721aa019517 {
-  by @0 :Int64 = -1; # The epoch at which the free funds run out.
+  by @0 :Int64 = -1; # The epoch at which the funds stop the first thing, which is usually new data.
   date @1 :Text; # Its day in UTC, as in 2027-07-03. Empty until the node has seen a head of the chain.
   amount @2 :Text; # In attoUSDFC: what is missing today and three months of rent and fees, in whole tokens.
   token @3 :Text;
@@ -6624,7 +6636,7 @@ struct TopUp @0xfd23d721aa019517 {
   gas @5 :Text; # The attoFIL that the address also needs for gas, or 0.
   automatic @6 :Bool; # The node deposits the tokens that arrive.
   urgent @7 :Bool; # The funds do not cover 14 days of rent and fees, with the data that waits.
-  instruction @8 :Text; # What to do, in words.
+  instruction @8 :Text; # What to do, in words. It asks for USDFC only within 90 days of the date.
 }
 
 struct TrackedClient @0xe913aef79c934fe2 {

@@ -88,15 +88,38 @@ struct sync_run {
   }
 };
 
+/// The open warning that a backup covers less than it did. See actors/collections/coverage_loss.hpp.
+struct coverage_loss {
+  std::uint64_t spared_run = 0; ///< the run before the first loss; 0 if there is no warning
+  std::uint64_t run = 0;        ///< that found the last one
+  std::vector<std::string> linked_folders{}, mounted_folders{};
+  std::uint64_t files = 0, of_files = 0; ///< that were deleted or overwritten at once; 0 if only folders are lost
+
+  bool is_open() const { return spared_run != 0; }
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("sparedRun", s.spared_run);
+    v("run", s.run);
+    v("linkedFolders", s.linked_folders);
+    v("mountedFolders", s.mounted_folders);
+    v("files", s.files);
+    v("ofFiles", s.of_files);
+  }
+};
+
 /// What the node has concluded about the runs of a collection. Runs are named by their numbers, and 0 is none.
 struct run_marks {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   collection_id collection;
-  std::uint64_t safe_run = 0;    ///< the newest that was seen to be safe
-  std::uint64_t sent_run = 0;    ///< the newest whose bucket was closed for it
-  epoch sent_at = no_epoch;      ///< starts the wait for the next such closing
-  std::uint64_t mixed_after = 0; ///< a recovery has left files that are no run; this was the newest run then
-  unix_ms recovered_end{};       ///< the end of the newest whole run of that recovery; 0 if there was none
+  std::uint64_t safe_run = 0;        ///< the newest that was seen to be safe
+  std::uint64_t sent_run = 0;        ///< the newest whose bucket was closed for it
+  epoch sent_at = no_epoch;          ///< starts the wait for the next such closing
+  std::uint64_t mixed_after = 0;     ///< a recovery has left files that are no run; this was the newest run then
+  unix_ms recovered_end{};           ///< the end of the newest whole run of that recovery; 0 if there was none
+  std::uint64_t recoverable_run = 0; ///< the newest that the seed words bring back from at least one copy
+  coverage_loss loss{};
+  std::vector<std::string> known_mounts{}; ///< the stored folders that the last run left out as mount points
+  std::uint32_t heavy_runs = 0; ///< a bit for each recent run that replaced most files; the lowest is the last run's
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -106,6 +129,10 @@ struct run_marks {
     v("sentAt", s.sent_at);
     v("mixedAfter", s.mixed_after);
     v("recoveredEnd", s.recovered_end);
+    v("recoverableRun", s.recoverable_run, 2);
+    v("loss", s.loss, 2);
+    v("knownMounts", s.known_mounts, 2);
+    v("heavyRuns", s.heavy_runs, 2);
   }
 };
 

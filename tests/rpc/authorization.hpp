@@ -242,6 +242,7 @@ inline constexpr access_row http_rows[] = {
     {"PATCH /api/v1/collections/{id}/entry", "suo"},
     {"POST /api/v1/collections/{id}/revert", "suno"},
     {"POST /api/v1/collections/{id}/prune", "suo"},
+    {"POST /api/v1/collections/{id}/acknowledge", "suo"},
     {"POST /api/v1/collections/{id}/offload", "suo"},
     {"POST /api/v1/collections/{id}/restore", "suo"},
     {"POST /api/v1/collections/{id}/documents", "suo"},

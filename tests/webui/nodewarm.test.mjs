@@ -37,7 +37,7 @@ test('the overview shows the bill, the activity the rent and its dates, and a co
   await fundsShow(/Rented\s+[\d.]+\sKiB in all copies/)
   await fundsShow(/Top up by\s+[^—]+Kept until\s+[^—]+Last proof\s+[^—]+Providers\s+2/)
   const { topUp } = await (await fetch(`${node.url}/api/v1/warm`)).json()
-  await fundsShow(new RegExp(`Top up by\\s+${topUp.date}[^]+${topUp.address}[^]+weir wallet deposit ${BigInt(topUp.amount) / 10n ** 18n}USDFC`))
+  await fundsShow(new RegExp(`Top up by\\s+${topUp.date}[^]+Nothing is due yet`))
   assert.deepEqual(await findings(page), [])
   node.cli('wallet', 'deposit', '5USDFC')
   await fundsShow(/Free funds\s+1[34]\./)

@@ -64,6 +64,15 @@ test('a backup shows its newest safe run', async () => {
   await reads(collections, /papers.*\s+Safe as of .+\. That run left out 2 paths\. 14 files are on their way\./)
 })
 
+test('in trouble, a backup shows the newer run that can be recovered', async () => {
+  const world = scenes.backedUp()
+  const recoverable = { ...world.collections[0].lastCompleteRun, failed: 0, busy: 0 }
+  const shortfall = 'One of two copies is being replaced.'
+  world.collections[0].runs = { safe: null, recoverable, shortfall, newest: recoverable, pendingFiles: 3, laterChanges: true, obstacle: '' }
+  await show(world, '/')
+  await reads(collections, /papers.*\s+.+ can be recovered\. One of two copies is being replaced\./)
+})
+
 test('of many collections the overview shows the worst, and links to the others', async () => {
   const world = scenes.done()
   for (let i = 10; i < 35; i++) scenes.collection(world, `host-${i}`, i === 25 ? { verdict: 'at-risk' } : {})

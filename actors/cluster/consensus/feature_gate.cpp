@@ -187,6 +187,9 @@ bool rewrite_for_level(std::string& value, std::uint64_t level) {
   if constexpr (std::same_as<R, piece_risk>)
     if (level < 7 && std::ranges::count(record->owners, risk_cause::unread, &owner_risk::cause) > 0)
       return false;
+  // No run is then marked as recoverable, or reported for covering less.
+  if constexpr (std::same_as<R, run_marks>)
+    record = records::decode<R>(records::encode_as_version(*record, 1)).value_or(*record);
   // The run then counts as an ordinary failure.
   if constexpr (std::same_as<R, queue::queue_run>)
     if (level < 8)

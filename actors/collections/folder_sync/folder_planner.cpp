@@ -97,8 +97,10 @@ status folder_planner::leave() {
   stack_.pop_back();
   if (options_.deletes)
     WEIR_CHECK(find_extra_paths(folder));
-  if (stack_.empty())
+  if (stack_.empty()) {
+    plan_.excluded_files = static_cast<std::uint64_t>(std::ranges::count_if(excluded_, is_file_path));
     std::ranges::move(excluded_, std::back_inserter(plan_.extra_paths));
+  }
   const bool loses_files =
       emptied_.size() > folder.first_emptied
       || std::ranges::any_of(std::span{plan_.extra_paths}.subspan(folder.first_extra), is_file_path);
@@ -178,6 +180,11 @@ status folder_planner::leave_out(remark why, const std::string& inside) {
   observer_.note(why, inside);
   if (why == remark::cache)
     WEIR_CHECK(add_excluded_paths(inside));
+  if (why == remark::other_file_system) {
+    WEIR_TRY(const bool was_stored, has_stored_files(inside + "/"));
+    if (was_stored)
+      plan_.mounted_folders.push_back(stored_path(inside));
+  }
   return history_.note_unseen(inside + "/");
 }
 

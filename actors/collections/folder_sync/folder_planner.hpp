@@ -70,6 +70,8 @@ struct sync_plan {
   std::uint64_t unchanged = 0;
   std::vector<error> failures;                          ///< the value of each is the path that cannot be stored
   std::optional<std::vector<std::string>> mount_points; ///< for the record of the run; set when the walk has ended
+  std::vector<std::string> mounted_folders;             ///< have stored files, and are left out as mount points
+  std::uint64_t excluded_files = 0;                     ///< those of `extra_paths` that are excluded
 
   std::uint64_t extra_files() const;
 };

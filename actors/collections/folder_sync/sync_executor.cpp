@@ -236,7 +236,9 @@ run_report sync_executor::report(const status& done, bool has_source) const {
   outcome.notes = notes_.to_record();
   outcome.busy = notes_.count(remark::busy);
   outcome.reached_end = done && has_source;
-  return {std::move(outcome), done ? plan_.mount_points : std::nullopt, options_.is_backup};
+  return {std::move(outcome),   done ? plan_.mount_points : std::nullopt,
+          options_.is_backup,   plan_.mounted_folders,
+          plan_.excluded_files, options_.force};
 }
 
 } // namespace weir::folder_sync

@@ -24,6 +24,10 @@ struct run_report {
   sync_outcome outcome;
   std::optional<std::vector<std::string>> mount_points;
   bool is_backup = false;
+  // For the warning that a backup covers less.
+  std::vector<std::string> mounted_folders{};
+  std::uint64_t deleted_excluded = 0;
+  bool allows_deletions = false;
 };
 
 /// An error of any method ends the run. The arguments outlive the returned task.

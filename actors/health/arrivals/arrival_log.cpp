@@ -200,6 +200,30 @@ void arrival_log::update(const source_survey& sources, const calendar_time& now)
       record->last_write = now;
 }
 
+void arrival_log::follow_backups(const backup_positions& positions, std::int64_t today) {
+  for (auto& [key, record] : records_)
+    if (record.outcome.is_followed && !positions.contains(key))
+      change(key)->outcome = {};
+  for (const auto& [key, now] : positions) {
+    const auto known = records_.find(key);
+    const auto before = known == records_.end() ? backup_progress{} : known->second.outcome;
+    const bool has_advanced = before.is_passed_by(now);
+    auto* record = has_advanced || before.idle_days > now.max_idle_days ? change(key) : nullptr;
+    if (record == nullptr)
+      continue;
+    const auto& best = before.best;
+    const backup_position furthest{now.run, std::max(now.written, best.written), std::max(now.copied, best.copied)};
+    record->outcome = has_advanced ? backup_progress{true, furthest, today}
+                                   : backup_progress{true, best, before.advanced_on, now.max_idle_days};
+  }
+}
+
+void arrival_log::count_day(std::int64_t day) {
+  for (auto& [key, record] : records_)
+    if (record.outcome.is_followed && record.outcome.advanced_on != day)
+      ++change(key)->outcome.idle_days;
+}
+
 arrival_changes arrival_log::take_changes() {
   arrival_changes changes;
   for (const auto& key : std::exchange(changed_, {})) {

@@ -27,6 +27,10 @@ public:
   /// Gives the head to the times that were noted without one, so that they age by the chain too.
   void set_missing_heads(const calendar_time& now);
   void update(const source_survey& sources, const calendar_time& now);
+  /// Takes the positions of all backups, as they are on that day.
+  void follow_backups(const backup_positions& positions, std::int64_t today);
+  /// Counts a day on which the node has run for the backups that have not advanced on it.
+  void count_day(std::int64_t day);
   arrival_changes take_changes();
 
 private:

@@ -34,8 +34,38 @@ struct refusal_series {
   }
 };
 
+/// How far a backup has come.
+struct backup_position {
+  std::uint64_t run = 0; ///< the newest that is recoverable
+  // Until there is one, these grow as the first run stores its files and as they get copies.
+  std::uint64_t written = 0, copied = 0;
+  std::uint32_t max_idle_days = UINT32_MAX; ///< not stored
+};
+using backup_positions = std::map<std::string, backup_position, std::less<>>;
+
+/// The furthest position of a backup, and for how long it has stood there.
+struct backup_progress {
+  bool is_followed = false;
+  backup_position best{};
+  std::int64_t advanced_on = 0; ///< see `day_number`
+  std::uint32_t idle_days = 0;  ///< the later days on which the node has run
+
+  bool is_passed_by(const backup_position& p) const {
+    return !is_followed || p.run > best.run || (best.run == 0 && (p.written > best.written || p.copied > best.copied));
+  }
+  template <class Self, class V>
+  static void fields(Self& s, V& v) {
+    v("followed", s.is_followed);
+    v("run", s.best.run);
+    v("written", s.best.written);
+    v("copied", s.best.copied);
+    v("advancedOn", s.advanced_on);
+    v("idleDays", s.idle_days);
+  }
+};
+
 struct arrival_record {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   /// A source came on most days if it came on this many of seven.
   static constexpr std::size_t regular_days = 5;
 
@@ -50,6 +80,7 @@ struct arrival_record {
   std::uint32_t scan = 0;
   std::uint32_t skipping_scans = 0; ///< in a row, up to that one
   std::uint64_t skipped = 0;        ///< the paths that it has left out
+  backup_progress outcome{};
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -62,6 +93,7 @@ struct arrival_record {
     v("scan", s.scan);
     v("skippingScans", s.skipping_scans);
     v("skipped", s.skipped);
+    v("outcome", s.outcome, 2);
   }
 };
 

@@ -66,6 +66,8 @@ folder_history history_of_folder(const incomplete_runs& incomplete, revision las
     const auto& run = row.value;
     if (has_left_paths_out(run)) {
       history.partial.push_back(run);
+    } else if (run.ended.value == 0 && row.rev < last_write) {
+      history.interrupted_runs += was_stored && history.partial.empty() ? 1 : 0;
     } else if (history.partial.empty() && (was_stored || row.rev > last_write)) {
       auto& failed = history.failed;
       if (failed.count == 0)
@@ -110,7 +112,7 @@ result<job_history> read_job_history(const records::reader& state, const queue::
     if (run.left_out > 0) {
       history.partial_reason = has_succeeded ? history.partial_reason : run.reason;
       history.partial_runs += run.trigger == "retry" || run.trigger == "source" ? 0 : 1;
-    } else if (run.state == "failed" && !has_succeeded) {
+    } else if (run.state == "failed" && !has_succeeded && !queue::was_interrupted_while_advancing(run)) {
       auto& failed = history.failed;
       if (failed.count++ == 0)
         failed = {1, 0, run.lacks_source, {}, run.finished, {run.reason, run.message}};
@@ -118,7 +120,7 @@ result<job_history> read_job_history(const records::reader& state, const queue::
       failed.since = run.started;
     }
     has_succeeded = has_succeeded || is_success;
-    history.is_continued |= !has_succeeded && run.state == "cancelled" && run.reason == errc::shutting_down;
+    history.is_continued |= !has_succeeded && queue::was_interrupted_while_advancing(run);
     return run.state != "done";
   };
   WEIR_CHECK(state.each<queue::queue_run>(take, {records::encode_prefix(job.owner, job.name), {}}));

@@ -21,7 +21,7 @@ struct job_history {
   failed_runs failed;
   std::size_t partial_runs = 0; ///< that have left paths out since the last complete one, without the retries
   errc partial_reason = errc::none;
-  bool is_continued = false; ///< a restart has interrupted a large file since the last complete run
+  bool is_continued = false; ///< a restart has interrupted a run that advanced, since the last complete run
   unix_ms last_success; ///< of the newest run that has reached its end, or else the start of the oldest that is kept
 };
 
@@ -32,6 +32,7 @@ struct folder_history {
   std::vector<sync_run> partial{}; ///< the runs that have left paths out since the last complete one, newest first
   std::size_t empty_runs = 0;      ///< complete runs that have found no files, after one that found some
   unix_ms empty_since{};
+  std::size_t interrupted_runs = 0; ///< since the last that reached its end, each before the collection's last write
 };
 
 struct collection_history {
@@ -39,7 +40,8 @@ struct collection_history {
   std::uint64_t files = 0; ///< that the newest run saw which has reached its end
 };
 
-/// A first upload can take many runs. One that stopped early is no failure if the collection has changed since.
+/// A run that was interrupted is no failure if the collection has changed since it began. A first upload can take many
+/// runs, so there the same holds for one that stopped early.
 result<collection_history> read_collection_history(const records::reader& state, const stored<collection>& parent);
 
 } // namespace weir::health

@@ -238,6 +238,15 @@ private:
     return {};
   }
 
+  status note_interruptions(const source& s, std::size_t runs) {
+    const auto text = std::to_string(runs) + " runs in a row were interrupted, after they had stored files.";
+    WEIR_TRY(auto* made, add(sync_failing, s.subject, {errc::cancelled, text}, s.files));
+    made->id += ":interrupted";
+    made->severity = severity::notice;
+    made->remedy = "Each run continues the last. Leaving the machine on for longer lets one reach its end.";
+    return {};
+  }
+
   status judge_empty_source(const source& s, const folder_history& history) {
     if (history.empty_runs < 2 || s.rhythm.seconds == arrival_rhythm::never)
       return {};
@@ -354,6 +363,8 @@ private:
         continue;
       if (own.failed.count > 0 && !(folder.empty() && has_failing_job))
         WEIR_CHECK(judge_failed_syncs(s, own.failed));
+      if (own.interrupted_runs >= max_failed_runs && own.failed.count == 0)
+        WEIR_CHECK(note_interruptions(s, own.interrupted_runs));
       WEIR_CHECK(judge_empty_source(s, own));
       WEIR_CHECK(
           judge_partial_runs(s, own.partial, folder.empty() && partial_job != s.jobs.end() ? &*partial_job : nullptr));

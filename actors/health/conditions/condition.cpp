@@ -23,6 +23,8 @@ std::span<const condition_kind> condition_kinds() {
        "Store it again from its source, or remove it. `weir explain NAME` says what happened."},
       {replicas_lost, "replicas-lost", serious, "Some data has no copy on any member of the cluster.",
        "Start the members that held them. `weir cluster status --state failed` lists them."},
+      {clock_wrong, "clock-wrong", warning, "The node's clock is more than a day from the chain's time.",
+       "Set the clock of this machine. If it is right, the endpoint in `chain` is behind."},
       {deals_not_followed, "deals-not-followed", serious, "Data is at risk, because its deals are not followed.",
        "Run `weir doctor`, in a cluster on the leader."},
       {warm_sets_unread, "warm-sets-unread", warning, "The node cannot read the proofs of its warm copies.",
@@ -58,6 +60,12 @@ std::span<const condition_kind> condition_kinds() {
        "Check the machine or the program that writes to it. If its rhythm has changed, its owner runs `weir collection "
        "set "
        "COLLECTION --expect-every DURATION`, or `never` if it has ended."},
+      {backup_stale, "backup-stale", warning, "A backup has had no new recoverable run for a week.",
+       "Remove the cause that is shown with this. Without one, see `weir status COLLECTION`, and restart the node."},
+      {backup_covers_less, "backup-covers-less", warning, "A backup covers less than it did.",
+       "Put the files back, or back up their new place with `weir backup DIR`. Once nothing is missing that you want, "
+       "run "
+       "`weir collection acknowledge COLLECTION`."},
       {paths_left_out, "paths-left-out", warning, "Some paths were left out of the last three runs.",
        "`weir status COLLECTION` lists the paths. Make them readable, or leave them out with --exclude."},
       {service_failing, "service-failing", warning, "A service of the node keeps failing.",

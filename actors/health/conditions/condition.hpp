@@ -19,6 +19,7 @@ enum class condition_code : std::uint8_t {
   records_diverged,
   data_lost,
   replicas_lost,
+  clock_wrong,
   deals_not_followed,
   warm_sets_unread,
   data_at_risk,
@@ -35,6 +36,8 @@ enum class condition_code : std::uint8_t {
   job_failing,
   uploads_refused,
   source_stopped,
+  backup_stale,
+  backup_covers_less,
   paths_left_out,
   service_failing,
   work_unassigned,
@@ -74,6 +77,7 @@ struct condition : attention_item {
   errc reason = errc::none;   ///< why a job or an upload has failed
   bool is_pending = false;    ///< it is not listed before it has aged
   bool is_users_own = false;  ///< a user's budget, job, sync or config causes it
+  bool was_reported = false;  ///< it has sent an alert
   std::uint64_t progress = 0; ///< its ageing starts again whenever this number changes
   std::uint64_t bytes = 0;    ///< with `count` and `pieces` its extent, whose growth ends a mute
   std::string collection{};   ///< the name that alerts show

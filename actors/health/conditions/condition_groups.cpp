@@ -54,9 +54,37 @@ bool follows_from_block(const condition& cause, const condition& effect) {
   return lacks_room(cause) && (lacks_room(effect) || is_failing_purchase(effect));
 }
 
+/// A stale backup and these can begin in either order, and the one that has alerted first stays on top.
+bool shows_same_stall(const condition& other, const condition& stale) {
+  if (other.type == sync_overdue)
+    return has_same_source(other, stale);
+  return is_service_of_backups(other)
+         || (other.type == data_stalled && (!other.is_users_own || other.owner == stale.owner));
+}
+
+bool stops_backup(const condition& cause, const condition& stale) {
+  if (shows_same_stall(cause, stale))
+    return cause.was_reported || !stale.was_reported;
+  if (is_any(cause, {uploads_refused, job_failing, sync_failing, source_stopped}))
+    return has_same_source(cause, stale);
+  if (is_any(cause, {data_blocked, data_at_risk, data_failed}))
+    return (!cause.is_users_own || cause.owner == stale.owner) && (cause.kind != "replication" || stale.kind == "job");
+  if (cause.type == warm_account) // an early warning stops nothing
+    return lacks_money(cause.problem) && cause.severity == severity::serious;
+  return is_any(cause, {disk_refuses_writes, seed_unreadable, no_majority, clock_wrong, deals_not_followed,
+                        chain_unreachable, payments_paused, warm_sets_unread});
+}
+
 /// Errs on the side of two conditions, because an effect sends no alert of its own. A loss is never an effect.
 bool follows_from(const condition& cause, const condition& effect) {
+  if (effect.type == backup_stale)
+    return stops_backup(cause, effect);
   switch (cause.type) {
+  case backup_stale:
+    return shows_same_stall(effect, cause) && cause.was_reported && !effect.was_reported;
+  case clock_wrong:
+    return is_any(effect, {chain_unreachable, state_unknown, source_stopped})
+           || (effect.type == deals_not_followed && effect.kind == "chain");
   case disk_refuses_writes:
     return needs_commits(effect) || lacks_room(effect);
   case no_majority:
@@ -89,10 +117,11 @@ bool follows_from(const condition& cause, const condition& effect) {
 }
 
 /// Causes come before those that they can have as effects.
-constexpr std::array cause_order{disk_refuses_writes, no_majority,   deals_not_followed, chain_unreachable,
-                                 payments_paused,     warm_account,  data_blocked,       data_at_risk,
-                                 data_stalled,        data_failed,   uploads_refused,    job_failing,
-                                 sync_failing,        source_stopped};
+constexpr std::array cause_order{disk_refuses_writes, seed_unreadable,   no_majority,     clock_wrong,
+                                 deals_not_followed,  chain_unreachable, payments_paused, warm_sets_unread,
+                                 warm_account,        data_blocked,      data_at_risk,    data_failed,
+                                 uploads_refused,     job_failing,       sync_failing,    source_stopped,
+                                 backup_stale,        data_stalled,      sync_overdue,    service_failing};
 /// Bounds the work, which grows with the product of causes and effects.
 constexpr std::size_t max_tried_causes = 100;
 
@@ -125,6 +154,13 @@ std::map<std::string, std::string> find_roots(const std::vector<condition>& all)
 }
 
 } // namespace effect_rules
+
+bool is_service_of_backups(const condition& c) {
+  constexpr std::array<std::string_view, 13> names{
+      "jobs",         "collections",    "bucket_creator", "runs",      "bucket_processor", "catalog", "deal_maker",
+      "warm_account", "transfer_queue", "warm_uploads",   "warm_sets", "copy_checker",     "rollup"};
+  return c.type == condition_code::service_failing && std::ranges::count(names, c.subject) > 0;
+}
 
 void group_effects(std::vector<condition>& causes) {
   const auto roots = effect_rules::find_roots(causes);

@@ -8,4 +8,7 @@ namespace weir::health {
 /// effect. A notice or a muted condition has no effects, so a mute hides only the condition that it names.
 void group_effects(std::vector<condition>& causes);
 
+/// Whether it is the failure of a service that lies between a run and the proof of its copies.
+bool is_service_of_backups(const condition& c);
+
 } // namespace weir::health

@@ -152,6 +152,7 @@ void condition_history::annotate(std::vector<condition>& causes, bool for_operat
     c.is_pending = !level;
     c.severity = for_operator ? severity_for_operator(c, level.value_or(c.severity)) : level.value_or(c.severity);
     c.since = known.since;
+    c.was_reported = known.reported != 0;
     c.is_muted = for_operator && known.is_muted;
     c.muted_until = c.is_muted ? known.muted_until : unix_ms{};
   }

@@ -93,40 +93,61 @@ void add_remainder(std::vector<condition>& found, condition_code code, data_verd
       each.bytes = total.bytes;
 }
 
-std::string outage_text(const outage_survey& outages) {
+std::string providers_text(const std::set<std::string>& providers) {
   constexpr std::ptrdiff_t max_named = 10;
-  const std::vector<std::string> names{
-      outages.providers.begin(),
-      std::next(outages.providers.begin(), std::min(max_named, std::ssize(outages.providers)))};
-  return names.size() == 1 ? "The provider " + names.front() + " does not return or prove its copies."
-                           : "These providers do not return or prove their copies: " + join_with(names, ", ") + ".";
+  const std::vector<std::string> names{providers.begin(),
+                                       std::next(providers.begin(), std::min(max_named, std::ssize(providers)))};
+  return join_with(names, ", ");
 }
 
-/// Names the providers, and makes a notice of what only their outage causes.
-void explain_outages(std::vector<condition>& found, const summary_view& summary, const caller& who,
-                     const outage_survey& outages) {
-  const auto degraded = std::ranges::find(summary.by_state, to_string(content_state::degraded),
-                                          [](const auto& entry) { return entry.first; });
-  const bool is_endangered =
-      (degraded != summary.by_state.end() && degraded->second.count > 0)
-      || std::ranges::any_of(outages.endangered, [&who](const owner_id& owner) { return who.sees(owner); });
+std::string outage_text(const outage_survey& outages) {
+  const auto names = providers_text(outages.providers);
+  auto text = outages.providers.empty()       ? std::string{}
+              : outages.providers.size() == 1 ? " The provider " + names + " does not return or prove its copies."
+                                              : " These providers do not return or prove their copies: " + names + ".";
+  if (!outages.replaced.empty())
+    text += " The copies at " + providers_text(outages.replaced) + " no longer count.";
+  return text;
+}
+
+/// Makes a notice of data at risk that needs nobody. It becomes serious if nothing advances.
+void make_notice(condition& c, const outage_survey& outages) {
+  /// A copy is written off after seven days of failures.
+  constexpr std::int64_t max_outage_ms = (unreadable_after * epoch_seconds * 1000) + max_delay_ms;
+  c.severity = severity::notice;
+  if (!outages.has_repairs && outages.providers.empty()) { // the contents follow their deals in a moment
+    c.id += ":unexplained";
+    c.ageing = ageing::uptime;
+    return;
+  }
+  c.ageing = ageing::running_time;
+  if (outages.has_repairs) {
+    c.id += ":repair";
+    c.progress = static_cast<std::uint64_t>(outages.repaired_at.value);
+    c.problem.message += " A copy is sound, and the others are being replaced.";
+    c.remedy = "The node does that by itself. If it makes no progress, `weir explain NAME` shows why.";
+    return;
+  }
+  c.id += ":outage";
+  c.delay_ms = max_outage_ms;
+  c.progress = std::hash<std::string>{}(providers_text(outages.providers));
+  c.problem.message += " Another copy is sound.";
+  c.remedy = "The node keeps checking, and replaces the copies that have failed for seven days.";
+}
+
+/// Names the providers, and makes notices of what the node ends by itself.
+void explain_outages(std::vector<condition>& found, const caller& who, const outage_survey& outages) {
+  const bool is_endangered = std::ranges::any_of(outages.endangered, [&who](const owner_id& o) { return who.sees(o); });
   for (auto& each : found) {
-    const bool is_remainder = each.kind == "contents";
-    if (each.type != condition_code::data_at_risk || !(is_remainder || each.problem.code == errc::unreachable))
+    const bool is_handled = !is_endangered && (outages.has_repairs || !outages.providers.empty());
+    if (each.type == condition_code::copy_unhealthy && each.severity == severity::warning && is_handled)
+      each.severity = severity::notice;
+    if (each.type != condition_code::data_at_risk || (each.kind != "contents" && needs_person(each.problem)))
       continue;
-    if (is_remainder && !outages.providers.empty())
-      each.problem.message += " " + outage_text(outages);
-    if (is_endangered)
-      continue;
-    each.severity = severity::notice;
-    if (outages.providers.empty()) { // the contents follow their deals in a moment
-      each.id += ":unexplained";
-      each.ageing = ageing::uptime;
-      continue;
-    }
-    each.id += ":outage";
-    each.problem.message += " Another copy is sound.";
-    each.remedy = "The node keeps checking, and reports the copies that have failed for seven days.";
+    if (each.kind != "content" || each.problem.code != errc::unreachable) // that of a failed check names them
+      each.problem.message += outage_text(outages);
+    if (!is_endangered)
+      make_notice(each, outages);
   }
 }
 
@@ -172,7 +193,7 @@ std::vector<condition> take_data_conditions(summary_view& summary, const caller&
                 summary.of(content_health::under_replicated),
                 {errc::precondition, "Some contents have fewer sound copies than they need."});
   if (outages)
-    explain_outages(found, summary, who, *outages);
+    explain_outages(found, who, *outages);
   return found;
 }
 

@@ -12,7 +12,7 @@ bool needs_person(const problem& why);
 condition waiting_condition(attention_item cause);
 
 /// Takes the causes out of `summary.attention`. The result has a serious condition whenever the verdict is `at-risk` or
-/// `lost`, unless `outages` shows that the caller's data only lacks the copies of a provider that is down.
+/// `lost`, unless `outages` shows that the caller's data only lacks copies that are down or being replaced.
 std::vector<condition> take_data_conditions(summary_view& summary, const caller& who,
                                             const std::optional<outage_survey>& outages = {});
 

@@ -1,6 +1,7 @@
 #include "actors/health/conditions/funds_condition.hpp"
 
 #include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/warm/account_rules.hpp"
 #include "actors/model/warm/automatic_moves.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/top_up.hpp"
@@ -10,7 +11,7 @@ namespace weir::health {
 result<std::vector<condition>> find_funds_condition(const records::reader& state, bool auto_deposit,
                                                     const chain_evidence& chain) {
   WEIR_TRY(const auto known, state.find<warm::account_record>(warm::account_record::key));
-  if (!known || !known->value.problem.any())
+  if (!known || !known->value.problem.any() || known->value.problem.code == errc::precondition) // see the next function
     return std::vector<condition>{};
   const auto& account = known->value;
   auto made = condition::of(condition_code::warm_account, "node", "warm storage", account.problem);
@@ -27,6 +28,18 @@ result<std::vector<condition>> find_funds_condition(const records::reader& state
   made.remedy = top_up->instruction;
   made.severity = top_up->is_urgent ? severity::serious : severity::warning;
   made.bytes = (top_up->is_urgent ? 1U : 0U) + (is_in_debt ? 1U : 0U); // each stage ends a mute of the one before
+  return std::vector{made};
+}
+
+result<std::vector<condition>> find_unknown_pieces(const records::reader& state) {
+  WEIR_TRY(const auto why, warm::unknown_pieces_problem(state));
+  if (!why.any())
+    return std::vector<condition>{};
+  auto made = condition::of(condition_code::warm_account, "node", "warm storage", why);
+  made.id += ":unknown-pieces";
+  made.remedy = "`weir recover --dry-run` shows what they hold. To have it back, recover the node into a new data "
+                "folder. To keep them as they are, run `weir mute "
+                + made.id + "`.";
   return std::vector{made};
 }
 

@@ -12,6 +12,9 @@ namespace weir::health {
 result<std::vector<condition>> find_funds_condition(const records::reader& state, bool auto_deposit,
                                                     const chain_evidence& chain);
 
+/// For pieces in the node's sets that it has no record of. It has its own id, so it hides no lack of funds.
+result<std::vector<condition>> find_unknown_pieces(const records::reader& state);
+
 /// For tokens that `auto_deposit` has left in the wallet for a day.
 result<std::vector<condition>> find_deposit_condition(const records::reader& state, bool auto_deposit);
 

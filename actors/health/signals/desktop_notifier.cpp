@@ -27,8 +27,11 @@ void desktop_notifier::on_review(const std::vector<condition>& all, const std::v
     show_next();
 }
 
-task<nothing> desktop_notifier::show(notification text) const {
-  return owner_.run_blocking(pool_lane::transfer, [text = std::move(text)] { return run_notify_send(text); });
+task<nothing> desktop_notifier::show(notification text) {
+  const auto send = [text = std::move(text)] { return run_notify_send(text); };
+  WEIR_AWAIT_RESULT(const auto shown, owner_.run_blocking(pool_lane::transfer, send));
+  last_outcome_ = to_status(shown);
+  co_return shown;
 }
 
 void desktop_notifier::show_next() {

@@ -24,7 +24,9 @@ public:
   /// Whether a notification is due and not shown yet.
   bool is_waiting() const { return is_busy_; }
   /// Tries once, apart from the schedule.
-  task<nothing> show(notification text) const;
+  task<nothing> show(notification text);
+  /// Of the last attempt, whether a test or not; unset before the first.
+  const std::optional<status>& last_outcome() const { return last_outcome_; }
 
 private:
   void show_next();
@@ -38,6 +40,7 @@ private:
   calendar_time now_;
   std::string showing_; ///< the id of the condition that is being shown, unless that has changed meanwhile
   std::string last_failure_;
+  std::optional<status> last_outcome_;
   bool is_busy_ = false, is_stopped_ = false;
 };
 

@@ -121,6 +121,7 @@ void troubles::report(summary_view& into, const caller& who, const std::vector<a
       item.has_failed = each.worst->has_failed;
     }
     if (each.worst != nullptr && each.worst->kind == "content") {
+      item.owner = item.verdict == data_verdict::lost ? each.worst->owner : item.owner;
       item.content = each.worst->subject;
       item.content_name = each.worst->name;
     }

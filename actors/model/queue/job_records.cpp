@@ -1,5 +1,6 @@
 #include "actors/model/queue/job_records.hpp"
 
+#include "actors/model/contents/wrong_clock.hpp"
 #include "actors/model/queue/daily_time.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/records/content_groups.hpp"
@@ -52,6 +53,16 @@ void schedule_next(queue_job& job, unix_ms now, unix_ms since) {
     make_due(job, next_time_of_day(*minutes, since).value, "schedule");
   else if (job.settings.every != 0)
     make_due(job, now.value + static_cast<std::int64_t>(job.settings.every) * 1000, "schedule");
+}
+
+/// The longest time from the event that sets the job's due time to that time.
+std::int64_t max_lead_ms(const queue_job& job) {
+  constexpr std::int64_t longest_day_s = seconds_per_day + 3600; // when summer time ends
+  if (job.trigger == "schedule")
+    return 1000 * (job.settings.at.empty() ? static_cast<std::int64_t>(job.settings.every) : longest_day_s);
+  if (job.trigger == "retry")
+    return run_retries.delay_after(2 * std::max(job.failures, 1U) - 1).count();
+  return job.trigger == "source" ? source_retry_ms : 0;
 }
 
 status check_excludes(const std::vector<std::string>& patterns) {
@@ -188,7 +199,7 @@ result<std::optional<queue_run>> lasting_failure(const records::reader& state, c
   const std::size_t needed = std::min(job.settings.retries, 3U) + 1;
   std::vector<queue_run> failed;
   const auto take = [&](const stored<queue_run>& run) {
-    if (run.value.state == "failed")
+    if (run.value.state == "failed" && !was_interrupted_while_advancing(run.value))
       failed.push_back(run.value);
     return run.value.state != "done" && failed.size() < needed;
   };
@@ -242,6 +253,24 @@ result<transaction_builder> request_run(const records::reader& state, const job_
   if (job.due.value != 0 && job.due <= now)
     return transaction_builder{};
   make_due(job, now.value, trigger);
+  return changed_job(state, job);
+}
+
+bool is_due_too_late(const queue_job& job, unix_ms now) {
+  return job.due.value > now.value + max_lead_ms(job) + clock_reading::tolerance_ms;
+}
+
+result<transaction_builder> correct_due_time(const records::reader& state, const job_key& key,
+                                             const clock_reading& now) {
+  WEIR_TRY(auto job, find_job(state, key));
+  WEIR_TRY(const auto runs, runs_of(state, key));
+  std::vector times{unix_ms{job.due.value - max_lead_ms(job)}};
+  if (times.front() <= first_future_time(now))
+    return transaction_builder{};
+  std::ranges::transform(runs, std::back_inserter(times), &queue_run::started);
+  if (!was_clock_ahead(times, now))
+    return transaction_builder{};
+  job.due = now.time;
   return changed_job(state, job);
 }
 

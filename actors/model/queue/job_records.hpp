@@ -1,6 +1,7 @@
 #pragma once
 // The rules of the job queue, as functions that build transactions. Committing one is enough, because the queue's
 // actor follows their events.
+#include "actors/model/contents/clock_reading.hpp"
 #include "actors/support/committer.hpp"
 #include "messages/types/queue.hpp"
 
@@ -51,6 +52,15 @@ result<transaction_builder> set_paused(const records::reader& state, const job_k
 /// Makes the job due now. A running job runs again afterwards.
 result<transaction_builder> request_run(const records::reader& state, const job_key& key, const std::string& trigger,
                                         unix_ms now);
+/// Whether the job's next run lies further ahead than its settings allow, because the clock was or is wrong.
+bool is_due_too_late(const queue_job& job, unix_ms now);
+/// Makes such a job due now, if its due time comes from a clock that was ahead. Otherwise the transaction is empty.
+result<transaction_builder> correct_due_time(const records::reader& state, const job_key& key,
+                                             const clock_reading& now);
+/// Whether a restart has ended the run after it had stored something. That counts as no failure.
+inline bool was_interrupted_while_advancing(const queue_run& run) {
+  return run.reason == errc::shutting_down;
+}
 /// The transaction is empty unless the job is due.
 result<transaction_builder> start_run(const records::reader& state, const job_key& key, unix_ms now);
 /// The members of `queue_run` that say why it has failed.

@@ -33,9 +33,11 @@ result<problem> account_problem(const records::reader& state, const account_reco
         errc::insufficient_funds,
         "The prices of warm storage have risen, and the free funds do not cover that. Additions and removals wait."};
   if (const auto left = costs.runs_out_at - account.read_at; costs.runs_out_at != no_epoch && left <= funds_warning) {
-    const auto* const text = left >= funds_alarm   ? "The funds of warm storage run out within 30 days."
-                             : account.rent.zero() ? "The funds of warm storage do not cover the first copies."
-                                                   : "The funds of warm storage run out within 14 days.";
+    const auto* const text =
+        left >= funds_alarm   ? "The funds of warm storage for new data run out within 30 days."
+        : account.rent.zero() ? "The funds of warm storage do not cover the first copies."
+        : left > 0            ? "The funds of warm storage for new data run out within 14 days."
+                              : "The funds of warm storage for new data have run out. The rest is kept for the rent.";
     return problem{errc::insufficient_funds, text};
   }
   if (available < for_new_prices + costs.next_refill)
@@ -46,14 +48,7 @@ result<problem> account_problem(const records::reader& state, const account_reco
       && (account.lockup_allowance < for_new_prices + costs.next_refill || account.rent_allowance < costs.rent_rise))
     return problem{errc::insufficient_funds, "The allowance of the warm storage service is nearly used up. Any deposit "
                                              "renews it, also `weir wallet deposit 0USDFC`."};
-  std::uint64_t unknown = 0;
-  WEIR_CHECK(state.each<set_record>(
-      [&unknown](const stored<set_record>& s) { unknown += s.value.end == no_epoch ? s.value.unknown_pieces : 0; }));
-  if (unknown == 0)
-    return problem{};
-  return problem{errc::precondition, "The node's data sets hold " + std::to_string(unknown)
-                                         + " pieces that it has no record of, as after a restore from an old backup. "
-                                           "They are kept and paid for. `weir recover` reads them."};
+  return unknown_pieces_problem(state);
 }
 
 result<token_amount> gas_of_last_message(const records::reader& state, const address& payer) {
@@ -68,6 +63,8 @@ result<token_amount> gas_of_last_message(const records::reader& state, const add
 }
 
 problem provider_problem(const provider_info& entry, const error& ping, bool is_named) {
+  if (entry.url.empty())
+    return {errc::not_found, "The provider has left the registry, or has removed its address from it."};
   if (!entry.approved && !is_named)
     return {errc::forbidden, "The provider is not approved."};
   if (!entry.active)
@@ -79,6 +76,17 @@ problem provider_problem(const provider_info& entry, const error& ping, bool is_
 }
 
 } // namespace
+
+result<problem> unknown_pieces_problem(const records::reader& state) {
+  std::uint64_t unknown = 0;
+  WEIR_CHECK(state.each<set_record>(
+      [&unknown](const stored<set_record>& s) { unknown += s.value.end == no_epoch ? s.value.unknown_pieces : 0; }));
+  if (unknown == 0)
+    return problem{};
+  return problem{errc::precondition, "The node's data sets hold " + std::to_string(unknown)
+                                         + " pieces that it has no record of, as after a restore from an old backup. "
+                                           "They are kept and paid for. `weir recover` reads them."};
+}
 
 epoch end_of_free_funds(const account_record& account) {
   return account.costs.runs_out_at != no_epoch ? account.costs.runs_out_at : account.top_up_by;
@@ -126,9 +134,9 @@ result<funds_snapshot> assess_account(const records::reader& state, const accoun
   after.tib_price = reading.prices.per_tib_month;
   after.set_price = reading.prices.per_set_month;
   after.contract_version = reading.contract_version;
-  WEIR_TRY(after.costs, assess_costs(state, funds, reading.inputs));
-  after.kept_until =
-      has_date ? std::min(after.top_up_by, after.costs.runs_out_at) + reading.prices.lockup_epochs : no_epoch;
+  WEIR_TRY(const auto forecast, assess_costs(state, funds, reading.inputs));
+  after.costs = forecast.costs;
+  after.kept_until = has_date ? std::min(after.top_up_by, forecast.funds_end) + reading.prices.lockup_epochs : no_epoch;
   after.costs.message_gas = before.costs.message_gas;
   if (reading.has_sent) {
     WEIR_TRY(after.costs.message_gas, gas_of_last_message(state, after.payer));

@@ -23,6 +23,9 @@ struct account_reading {
   forecast_inputs inputs{};
 };
 
+/// errc::precondition if the open sets hold pieces that the node has no record of.
+result<problem> unknown_pieces_problem(const records::reader& state);
+
 /// The forecast's date, or that of the rent alone if the account has no forecast. no_epoch while it has no costs.
 epoch end_of_free_funds(const account_record& account);
 

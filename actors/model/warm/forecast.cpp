@@ -153,20 +153,23 @@ token_amount refills_within(const price_list& prices, const reserve_outlook& set
                       : step * ((lacking - token_amount{1}).divided_by(unit).divided_by(divisor) + token_amount{1});
 }
 
+/// When the free funds fall below the rent of `margin` epochs.
 epoch end_of_funds(const funds_snapshot& funds, const account_costs& costs, std::vector<reserve_outlook> sets,
-                   const forecast_inputs& inputs) {
+                   const forecast_inputs& inputs, epoch_delta margin) {
   const auto& account = funds.account;
   const auto waiting = cost_of_waiting(funds.prices, inputs.waiting, sets.size());
   const bool pays_only_rent = costs.monthly_fees.zero() && costs.rent_rise.zero() && inputs.waiting.count == 0;
   const bool has_no_costs = account.top_up_by == no_epoch && inputs.waiting.count == 0;
-  if (account.is_in_debt(account.read_at) || has_no_costs || (pays_only_rent && inputs.coming_deposit.zero()))
+  if (account.is_in_debt(account.read_at) || has_no_costs)
     return account.top_up_by;
+  if (pays_only_rent && inputs.coming_deposit.zero())
+    return std::max(account.top_up_by - margin, account.read_at);
   sets.resize(sets.size() + waiting.new_sets, {funds.prices.reserve, {}});
   for (auto& set : sets)
     set.waiting_fees = waiting.fees.divided_by(sets.size());
   const auto lasts_for = [&](epoch_delta duration) {
-    auto needed = prorated(account.rent, duration) + funds.prices.reserve * token_amount{waiting.new_sets}
-                  + prorated(costs.rent_rise + waiting.rent, duration + costs.lockup_epochs);
+    auto needed = prorated(account.rent, duration + margin) + funds.prices.reserve * token_amount{waiting.new_sets}
+                  + prorated(costs.rent_rise + waiting.rent, duration + margin + costs.lockup_epochs);
     for (const auto& set : sets)
       needed = needed + refills_within(funds.prices, set, duration);
     return needed <= account.available + inputs.coming_deposit;
@@ -209,7 +212,7 @@ std::vector<token_amount> forecast_fees(const price_list& prices, std::span<cons
   return fees;
 }
 
-result<account_costs> assess_costs(const records::reader& state, const funds_snapshot& funds,
+result<cost_forecast> assess_costs(const records::reader& state, const funds_snapshot& funds,
                                    const forecast_inputs& inputs) {
   const auto& prices = funds.prices;
   const auto now = funds.account.read_at;
@@ -240,8 +243,9 @@ result<account_costs> assess_costs(const records::reader& state, const funds_sna
     costs.monthly_fees = costs.monthly_fees + set.monthly_fees;
   }
   costs.next_refill = next_refill_of(prices, open);
-  costs.runs_out_at = end_of_funds(funds, costs, std::move(open), inputs);
-  return costs;
+  // New data must leave a month's rent for what is stored: see `check_additions`.
+  costs.runs_out_at = end_of_funds(funds, costs, open, inputs, funds.account.rent.zero() ? 0 : epochs_per_month);
+  return cost_forecast{costs, end_of_funds(funds, costs, std::move(open), inputs, 0)};
 }
 
 } // namespace weir::warm

@@ -24,8 +24,12 @@ struct forecast_inputs {
   epoch tokens_since = no_epoch; ///< for `account_record`
 };
 
-/// The `costs` of `funds.account`, except for gas.
-result<account_costs> assess_costs(const records::reader& state, const funds_snapshot& funds,
+struct cost_forecast {
+  account_costs costs;        ///< except for gas. `runs_out_at` is when new data gets no more copies.
+  epoch funds_end = no_epoch; ///< when the free funds no longer cover rent and refills, which is a month later
+};
+
+result<cost_forecast> assess_costs(const records::reader& state, const funds_snapshot& funds,
                                    const forecast_inputs& inputs);
 
 } // namespace weir::warm

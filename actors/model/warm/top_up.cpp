@@ -18,6 +18,8 @@ namespace {
 
 constexpr std::uint64_t atto_per_token = 1'000'000'000'000'000'000;
 constexpr std::uint64_t top_up_months = 3;
+/// Money is asked for only this long before it is needed.
+constexpr epoch_delta request_period = 90 * epochs_per_day;
 
 /// The result is a positive multiple of `step`.
 token_amount rounded_up(const token_amount& amount, std::uint64_t step) {
@@ -67,7 +69,7 @@ std::string top_up::deadline_text() const {
 
 void top_up::describe(schema::builder& f) {
   f.named("TopUp");
-  f("by", by, "The epoch at which the free funds run out.");
+  f("by", by, "The epoch at which the funds stop the first thing, which is usually new data.");
   f("date", date, "Its day in UTC, as in 2027-07-03. Empty until the node has seen a head of the chain.");
   f("amount", amount, "In attoUSDFC: what is missing today and three months of rent and fees, in whole tokens.");
   f("token", token);
@@ -75,7 +77,7 @@ void top_up::describe(schema::builder& f) {
   f("gas", gas, "The attoFIL that the address also needs for gas, or 0.");
   f("automatic", is_automatic, "The node deposits the tokens that arrive.");
   f("urgent", is_urgent, "The funds do not cover 14 days of rent and fees, with the data that waits.");
-  f("instruction", instruction, "What to do, in words.");
+  f("instruction", instruction, "What to do, in words. It asks for USDFC only within 90 days of the date.");
 }
 
 result<std::optional<top_up>> read_top_up(const records::reader& state, const account_record& account,
@@ -97,7 +99,10 @@ result<std::optional<top_up>> read_top_up(const records::reader& state, const ac
   t.is_urgent = t.by - account.read_at < funds_alarm;
   WEIR_TRY(const auto arrived, t.is_automatic ? arrived_tokens(state, account) : result<token_amount>{account.tokens});
   WEIR_TRY(const auto pause, state.find<cluster::payment_pause>(cluster::payment_pause::key));
-  t.instruction = top_up_instruction(t, arrived, pause.has_value());
+  if (t.by - account.read_at <= request_period || account.problem.code == errc::insufficient_funds)
+    t.instruction = top_up_instruction(t, arrived, pause.has_value());
+  else
+    t.instruction = t.gas.zero() ? "Nothing is due yet." : "The next deposit will need " + t.gas.fil() + " for gas.";
   return std::optional{std::move(t)};
 }
 

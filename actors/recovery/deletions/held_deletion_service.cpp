@@ -80,7 +80,7 @@ result<transaction_builder> revive_for_renewal(const records::reader& state, con
 class held_deletion_service final : public service {
 public:
   held_deletion_service()
-      : service{with_gate_notifications({.events = kinds(), .parallel = 2, .contents = content_events::per_set})} {
+      : service{with_gate_wakeups({.events = kinds(), .parallel = 2, .contents = content_events::per_set})} {
     serve(&held_deletion_service::force);
   }
 
@@ -88,13 +88,12 @@ private:
   struct waiting_collection {
     /// From an event to the next pass. It grows with the duration of a pass, so that events cannot keep one running.
     std::int64_t delay_ms = 0;
-    revision reviewed_at;
   };
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {entry_stored,   entry_removed, collection_changed, collection_removed, deal_active,     deal_checked,
-            content_active, content_lost,  content_changed,    archive_changed,    payments_resumed};
+    return {entry_stored,    entry_removed,  collection_changed, collection_removed, content_active,  content_lost,
+            content_changed, content_wanted, content_removed,    content_failed,     bucket_complete, risk_cleared};
   }
 
   status start(const records::reader& state) override {
@@ -116,12 +115,9 @@ private:
 
   void on_notification(const notification& /* change */) override { retry_all(); }
 
-  /// A write becomes safe through records of many kinds, and some of their changes have no event. So a collection is
-  /// also reviewed after an epoch with a commit.
   void on_tick(epoch at) override {
-    for (const auto& [key, waiting] : waiting_)
-      if (waiting.reviewed_at != env().records().head())
-        retry(key, waiting);
+    if (const bool is_current = env().is_chain_current(); std::exchange(was_current_, is_current) != is_current)
+      retry_all();
     if (!waiting_.empty() && (renewals_at_ == no_epoch || at - renewals_at_ >= epochs_per_day)) {
       renewals_at_ = at;
       mark(held_renewals_key);
@@ -161,7 +157,7 @@ private:
       waiting_.erase(id.value);
       co_return nothing{};
     }
-    const auto& waiting = waiting_[id.value] = {delay_ms, state->at()};
+    const auto& waiting = waiting_[id.value] = {delay_ms};
     if (copy_events_ != events_before)
       retry(id.value, waiting);
     co_return nothing{};
@@ -203,6 +199,7 @@ private:
   std::map<std::string, waiting_collection> waiting_; ///< by the id of the collection
   std::uint64_t copy_events_ = 0;
   epoch renewals_at_ = no_epoch;
+  bool was_current_ = false;
 };
 
 } // namespace

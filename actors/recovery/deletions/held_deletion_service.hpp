@@ -2,7 +2,7 @@
 // The service that ends the hold of deletions in collections once they would count in a recovery. It runs on the
 // leader.
 //
-// in:  the events of entries; ticks and the events of copies; `release_deletions_request`
+// in:  the events of entries, of copies and of the marks of runs; passed checks; `release_deletions_request`
 // out: deletion.released for the pieces of removed contents; piece.built for a retired piece that has to be renewed
 // Survives a restart: the records of the held deletions.
 #include "actors/support/schema/records.hpp"

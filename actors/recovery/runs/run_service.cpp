@@ -1,10 +1,12 @@
 #include "actors/recovery/runs/run_service.hpp"
 
 #include "actors/buckets/requests.hpp"
+#include "actors/collections/coverage_loss.hpp"
 #include "actors/model/budgets/ordered_pieces.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/recovery/runs/safe_runs.hpp"
+#include "actors/support/service/gate_wakeups.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/records/content_groups.hpp"
 
@@ -76,8 +78,9 @@ struct run_review {
 };
 
 result<run_review> review_runs(const domain& env, const records::reader& state, const collection_id& id) {
-  assessor assess{state, evidence_of(env.world)};
-  run_judge judge{env.records(), state, *env.archive, assess, *env.stopping};
+  const auto chain = evidence_of(env.world);
+  assessor assess{state, chain};
+  run_judge judge{env.records(), state, *env.archive, assess, chain.read_due, *env.stopping};
   run_review review;
   WEIR_TRY(review.safety, judge.judge(id));
   WEIR_TRY(const auto marks, collections::marks_of(state, id));
@@ -94,8 +97,9 @@ result<run_review> review_runs(const domain& env, const records::reader& state, 
 /// A collection that has no payer in `known` counts with its owner.
 result<std::set<owner_id>> payers_of_uncarried_runs(const domain& env, const records::reader& state,
                                                     const std::map<collection_id, std::optional<owner_id>>& known) {
-  assessor assess{state, evidence_of(env.world)};
-  run_judge judge{env.records(), state, *env.archive, assess, *env.stopping};
+  const auto chain = evidence_of(env.world);
+  assessor assess{state, chain};
+  run_judge judge{env.records(), state, *env.archive, assess, chain.read_due, *env.stopping};
   std::set<owner_id> payers;
   for (const auto& [id, payer] : known) {
     WEIR_TRY(const auto parent, state.find<collection>(id));
@@ -143,16 +147,21 @@ result<transaction_builder> change_run_marks(const records::reader& state, const
   if (!parent || records::encode(after) == records::encode(before))
     return t;
   (found ? t.update(*found, after) : t.create(after)).must_be_present<collection>(id);
-  if (const auto& named = parent->value; after.safe_run != before.safe_run)
-    t.say(event_kind::collection_changed, id.value, named.owner,
-          {fact("name", named.name), fact("cid", named.cid), fact("safeRun", after.safe_run)});
+  records::facts changed{fact("name", parent->value.name), fact("cid", parent->value.cid)};
+  const auto names = changed.size();
+  if (after.safe_run != before.safe_run)
+    changed.push_back(fact("safeRun", after.safe_run));
+  if (after.recoverable_run != before.recoverable_run)
+    changed.push_back(fact("recoverableRun", after.recoverable_run));
+  if (changed.size() > names)
+    t.say(event_kind::collection_changed, id.value, parent->value.owner, std::move(changed));
   return t;
 }
 
 /// An item is a collection that has runs.
 class run_service final : public service {
 public:
-  run_service() : service{{.events = kinds(), .contents = content_events::per_set}} {
+  run_service() : service{with_gate_wakeups({.events = kinds(), .contents = content_events::per_set})} {
     serve(&run_service::send_all);
     serve(&run_service::pay_for_bucket);
   }
@@ -169,7 +178,14 @@ private:
   static std::vector<event_kind> kinds() {
     using enum event_kind;
     return {entry_stored,   entry_removed, collection_changed, collection_removed, bucket_complete,
-            content_active, deal_checked,  archive_changed,    chain_back};
+            content_active, content_lost,  risk_raised,        risk_cleared,       chain_back};
+  }
+
+  /// Whether the event can take a mark from a collection whose last run is safe.
+  static bool is_bad_news(const event& e) {
+    using enum event_kind;
+    constexpr std::array bad{archive_changed, catalog_problem, content_lost, deal_unhealthy, deal_slashed, risk_raised};
+    return std::ranges::count(bad, e.kind) > 0 || (e.kind == deal_checked && fact_of(e, "healthy") == "false");
   }
 
   status start(const records::reader& state) override {
@@ -189,10 +205,23 @@ private:
     } else {
       if (e.kind == event_kind::bucket_complete)
         note_aged_bucket(bucket_id{e.subject});
-      for (const auto& [key, each] : tracked_)
-        if (each.is_waiting || e.kind == event_kind::archive_changed)
-          mark_at(key, each.next_review);
+      mark_reviews(is_bad_news(e));
     }
+  }
+
+  void on_notification(const notification& /* change */) override { mark_reviews(false); }
+
+  /// The first tick can come after `chain_current`.
+  void on_tick(epoch /* now */) override {
+    if (env().is_chain_current())
+      for (const auto& key : std::exchange(awaiting_chain_, {}))
+        mark(key);
+  }
+
+  void mark_reviews(bool of_all) {
+    for (const auto& [key, each] : tracked_)
+      if (each.is_waiting || of_all)
+        mark_at(key, each.next_review);
   }
 
   /// A bucket that has closed by its age takes the waiting runs along, so it is the day's piece of the other backups.
@@ -284,7 +313,7 @@ private:
     if (settings.catalog)
       WEIR_AWAIT_CHECK(count_if_changed(id, parent->rev));
     if (!env().is_chain_current()) {
-      mark_at(key, current_epoch() == no_epoch ? epoch{0} : current_epoch() + 1);
+      awaiting_chain_.insert(key);
       co_return nothing{};
     }
     WEIR_AWAIT_CHECK(send_if_due(id));
@@ -419,19 +448,21 @@ private:
     WEIR_AWAIT(const auto found, run_blocking(pool_lane::read, judge));
     tracked_[id.value].next_review = pause_after(began, pause_per_review);
     tracked_[id.value].is_waiting = found.safety.has_later_changes;
-    if (found.safety.has_later_changes) // a retrieval check that passes has no event
-      mark_at(id.value, current_epoch() + epochs_per_day / 24);
     if (found.uncarried != revision{})
       WEIR_AWAIT_CHECK(request_part(found.uncarried));
-    const auto note_safe = [&found](run_marks& marks) {
+    WEIR_CO_TRY(const bool has_both, collections::has_coverage_marks(*newest(), env().archive.get()));
+    const auto note_safe = [&found, has_both](run_marks& marks) {
       if (found.safety.safe)
         marks.safe_run = std::max(marks.safe_run, collections::first_equal_run(*found.safety.safe));
+      if (const auto& run = found.safety.recoverable; has_both)
+        marks.recoverable_run = run ? collections::first_equal_run(*run) : 0;
     };
     WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return change_run_marks(state, id, note_safe); }));
     co_return nothing{};
   }
 
   std::map<std::string, tracked_collection> tracked_;
+  std::set<std::string> awaiting_chain_;
   std::pair<epoch, std::set<std::string>> aged_piece_{no_epoch, {}}; ///< when it closed, and whose runs waited then
 };
 

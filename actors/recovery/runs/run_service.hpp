@@ -1,9 +1,10 @@
 #pragma once
-// The service that sends the runs of backups to warm storage, and records which runs are altered or have become safe.
-// The runs of all backups share one piece a day. It runs on the leader.
+// The service that sends the runs of backups to warm storage, records which runs are altered, and publishes two marks
+// for each collection: its newest recoverable run and its newest safe one. The runs of all backups share one piece a
+// day. It runs on the leader.
 //
-// in:  the events of runs, entries, buckets and copies; the requests below
-// out: collection.changed when a later run is safe; requests to close a bucket and to write a part of the catalog
+// in:  the events of runs, entries, buckets and copies; passed checks; the requests below
+// out: collection.changed when a mark moves; requests to close a bucket and to write a part of the catalog
 // Survives a restart: `run_marks`, and in a local table the revision at which each collection was last counted.
 #include "actors/support/service/service.hpp"
 #include "actors/support/service/service_id.hpp"

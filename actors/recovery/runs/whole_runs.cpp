@@ -205,7 +205,8 @@ result<whole_run_search> find_whole_run(const records::reader& state, const coll
     return {};
   }));
   WEIR_CHECK(drop_runs_that_need(state, missing, path, runs));
-  return runs.empty() ? whole_run_search{} : whole_run_search{runs.front(), last_change <= runs.front().ended};
+  return runs.empty() ? whole_run_search{}
+                      : whole_run_search{runs.front(), last_change <= runs.front().ended, last_change};
 }
 
 result<std::string> mixed_files_warning(const records::reader& state, const collection_id& id) {

@@ -31,6 +31,7 @@ status drop_runs_that_need(const records::reader& state, std::span<const records
 struct whole_run_search {
   std::optional<sync_run> run;
   bool is_present = false; ///< the collection has not changed since that run
+  unix_ms last_change{};   ///< of the collection; set with `run`
 };
 /// The newest run that is whole at and below `path`. `unreadable` are pieces that are worse than their records say.
 result<whole_run_search> find_whole_run(const records::reader& state, const collection_id& id,

@@ -1,5 +1,6 @@
 #include "actors/support/service/service.hpp"
 
+#include "actors/support/chain_view.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/service/commit_batcher.hpp"
 #include "actors/support/service/due_times.hpp"
@@ -11,6 +12,7 @@
 #include <caf/typed_response_promise.hpp>
 
 #include <bit>
+#include <cstdlib>
 #include <set>
 #include <unordered_map>
 
@@ -36,6 +38,16 @@ struct service::frame {
       f->batcher.emplace(self, f->d.commits.records, f->parts.consensus).use_invariants_of(f->d.commits);
     f->d.directory->subscribe(f->id, f->options.notifications);
     f->publish();
+    if (f->is_switched_off())
+      return {[self, f](service_request& request) {
+                auto promise = self->make_response_promise<service_response>();
+                if (request.body.type() == typeid(ping_service))
+                  f->answer(std::move(request), promise);
+                else if (f->open.size() < max_open_requests)
+                  f->open.emplace(++f->received, promise);
+                return promise;
+              },
+              [](const log_batch&) {}, [](const tick&) {}};
     const auto state = f->d.look();
     f->start(*state, f->new_retries());
     if (!f->options.events.empty() || f->options.follows_transactions)
@@ -57,6 +69,12 @@ struct service::frame {
         },
         [f](const tick& t) { f->on_tick(t.now); },
     };
+  }
+
+  /// On a devnet, a test can make one service do nothing without an error. It then answers only pings.
+  bool is_switched_off() const {
+    const char* name = std::getenv("WEIR_DEVNET_IDLE_SERVICE");
+    return name != nullptr && id.name == name && d.world.chain && d.world.chain->is_simulated();
   }
 
   retry_schedule new_retries() const {

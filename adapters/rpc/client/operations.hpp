@@ -306,6 +306,10 @@ public:
   template <class Fill = no_parameters>
   auto collections_end_run(Fill fill = {}) { return call(api().getCollections().endRunRequest(), fill); }
 
+  /// Accept that a backup covers less than it did.
+  template <class Fill = no_parameters>
+  auto collections_acknowledge(Fill fill = {}) { return call(api().getCollections().acknowledgeRequest(), fill); }
+
   /// Begin to upload a file in parts.
   template <class Fill = no_parameters>
   auto multipart_begin(Fill fill = {}) { return call(api().getMultipart().beginRequest(), fill); }

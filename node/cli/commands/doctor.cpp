@@ -2,6 +2,7 @@
 #include "messages/types/times.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/table.hpp"
+#include "node/cli/watchers/service_watch.hpp"
 
 namespace weir::cli {
 
@@ -58,6 +59,7 @@ std::vector<command> doctor_commands() {
            "Check the set-up and the conditions of the node, and show the fixes. Exit with 1 if a check fails.", "",
            run_doctor},
           api_command("alert test", "alerts.test", "", show_alert_test),
+          service_watch_command(),
           api_command("debug services", "debug.services", "", with_printer(print_services))};
 }
 

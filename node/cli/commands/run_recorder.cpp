@@ -96,7 +96,8 @@ status run_recorder::check_deletion(std::uint64_t deleting, std::uint64_t existi
   return ignore_earlier_release(node_.get(route_ + "/check-deletion" + query_text(asked)));
 }
 
-status run_recorder::end(const sync_outcome& outcome, const std::optional<path_list>& mount_points, bool is_backup) {
+status run_recorder::end(const weir::folder_sync::run_report& report) {
+  const auto& outcome = report.outcome;
   if (number_ == 0)
     return {};
   heartbeat_.request_stop();
@@ -111,16 +112,22 @@ status run_recorder::end(const sync_outcome& outcome, const std::optional<path_l
                             {"failed", outcome.failed},
                             {"failures", listed},
                             {"problem", as_utf8_text(outcome.problem)}});
-  if (takes_mount_points_ && mount_points)
-    add_text_list(body, "mountPoints", *mount_points);
-  const auto for_earlier_release = body.dump();
+  if (takes_mount_points_ && report.mount_points)
+    add_text_list(body, "mountPoints", *report.mount_points);
+  std::vector bodies{body.dump()}; // one for each release, which refuses the fields of the later ones
   add_text_list(body, "notes", outcome.notes);
   member_at(body, "busy") = json::scalar(outcome.busy);
   member_at(body, "reachedEnd") = json::scalar(outcome.reached_end);
-  member_at(body, "isBackup") = json::scalar(is_backup);
+  member_at(body, "isBackup") = json::scalar(report.is_backup);
+  if (report.is_backup) {
+    bodies.push_back(body.dump());
+    add_text_list(body, "mountedFolders", report.mounted_folders);
+    member_at(body, "deletedExcluded") = json::scalar(report.deleted_excluded);
+    member_at(body, "allowsDeletions") = json::scalar(report.allows_deletions);
+  }
   auto ended = node_.send("POST", route_ + "/end-run", body.dump());
-  if (!ended && ended.error().code == errc::invalid_argument)
-    ended = node_.send("POST", route_ + "/end-run", for_earlier_release);
+  for (; !ended && ended.error().code == errc::invalid_argument && !bodies.empty(); bodies.pop_back())
+    ended = node_.send("POST", route_ + "/end-run", bodies.back());
   WEIR_TRY(const auto run, std::move(ended));
   for (const auto& note : run["notes"].items)
     if (note.text.starts_with("Deleted "))

@@ -1,7 +1,7 @@
 #pragma once
 // Records a run of `weir sync` on the node. It does nothing if the node, or its cluster, is of an earlier release.
+#include "actors/collections/folder_sync/sync_sink.hpp"
 #include "node/cli/context.hpp"
-#include "storage/records/sync_run_table.hpp"
 
 #include <thread>
 
@@ -23,7 +23,8 @@ public:
   /// errc::precondition if that is most of the folder's files, and another source has stored them.
   status check_deletion(std::uint64_t deleting, std::uint64_t existing);
   /// Does nothing without `begin`.
-  status end(const sync_outcome& outcome, const std::optional<path_list>& mount_points = {}, bool is_backup = false);
+  status end(const weir::folder_sync::run_report& report);
+  status end(const sync_outcome& outcome) { return end(weir::folder_sync::run_report{outcome, {}}); }
   bool is_recorded() const { return number_ != 0; }
   /// After `end`: what the node has noted about the run.
   const std::vector<std::string>& notes_of_node() const { return notes_of_node_; }

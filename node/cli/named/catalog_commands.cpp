@@ -10,8 +10,12 @@ namespace weir::cli {
 
 namespace catalog_command {
 
-/// A retrieval check that passes has no event.
-constexpr std::chrono::milliseconds check_wait{2000};
+/// A part becomes retrievable with the first check of a copy.
+bool may_change_catalog(const json::value& event) {
+  const auto& kind = event["kind"].text;
+  return kind.starts_with("content.") || kind.starts_with("catalog.") || kind.starts_with("piece.")
+         || kind == "deal.checked" || kind == "deal.active";
+}
 
 /// Waits until the providers have the records of `wanted`, so that later changes do not prolong the wait.
 status await_stored(context& c, std::uint64_t wanted) {
@@ -24,8 +28,7 @@ status await_stored(context& c, std::uint64_t wanted) {
       if (const auto text = fill("{detail} {fix}", check);
           check["status"].text == "warning" && shown.insert(text).second)
         c.note(text);
-    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, check_wait,
-                           [](const json::value& event) { return event["kind"].text.starts_with("content."); }));
+    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, max_event_wait, may_change_catalog));
   }
 }
 

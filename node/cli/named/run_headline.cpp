@@ -1,8 +1,10 @@
 #include "node/cli/named/run_headline.hpp"
 
 #include "node/cli/commands/api_command.hpp"
+#include "node/support/wall_clock.hpp"
 
 #include <array>
+#include <cctype>
 #include <ctime>
 
 namespace weir::cli {
@@ -28,14 +30,20 @@ std::string run_headline(const json::value& runs) {
     return {};
   if (const auto& obstacle = runs["obstacle"].text; !obstacle.empty())
     return runs["newest"]["isBackup"].boolean() ? "No run is safe. " + obstacle : "";
-  const auto& safe = runs["safe"];
-  std::string text = "No run is safe.";
-  if (safe.is_object())
-    text = "Safe as of " + run_time_text(safe["started"].i64().value_or(0) / 1000, std::time(nullptr)) + ".";
+  const auto& shortfall = runs["shortfall"].text;
+  const auto& safe = runs[shortfall.empty() ? "safe" : "recoverable"];
+  auto time = run_time_text(safe["started"].i64().value_or(0) / 1000, devnet_clock()().value / 1000);
+  std::string text = safe.is_object() ? "Safe as of " + time + "." : "No run is safe.";
+  if (!shortfall.empty()) {
+    time[0] = static_cast<char>(std::toupper(time[0]));
+    text = time + " can be recovered. " + shortfall;
+  }
   if (const auto failed = safe["failed"].u64().value_or(0); failed > 0)
     text += " That run left out " + counted(failed, "path") + ".";
   if (const auto busy = safe["busy"].u64().value_or(0); busy > 0)
     text += " " + counted(busy, "file") + " changed while being read.";
+  if (!shortfall.empty()) // its own files can be among the pending ones
+    return text;
   if (const auto pending = runs["pendingFiles"].u64().value_or(0); pending > 0)
     return text + " " + counted(pending, "file") + (pending == 1 ? " is on its way." : " are on their way.");
   if (runs["awaitsCatalog"].boolean())

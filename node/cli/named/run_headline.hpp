@@ -11,8 +11,9 @@ std::string local_time_text(std::time_t time, const char* format);
 /// "last night, 02:00", "today, 14:30" or "2026-03-01 02:00", in the local time zone. Both are seconds since 1970.
 std::string run_time_text(std::int64_t time, std::int64_t now);
 
-/// "Safe as of last night, 02:00. 14 files are on their way." `runs` is a RunSafety. Empty if there is no run, or only
-/// runs of `weir sync` on a node that can make none safe.
+/// "Safe as of last night, 02:00. 14 files are on their way.", or "Last night, 02:00 can be recovered. One of two
+/// copies is being replaced." `runs` is a RunSafety. Empty if there is no run, or only runs of `weir sync` on a node
+/// that can make none safe.
 std::string run_headline(const json::value& runs);
 
 /// How far the folder job is that writes to the collection. Empty if none of `jobs` does so now.

@@ -10,7 +10,7 @@ namespace weir::cli {
 
 namespace safety_wait {
 
-/// The first head after a start has no event, and neither has a retrieval check that passes.
+/// The first head after a start has no event. A run that becomes safe has: `collection.changed`.
 constexpr std::chrono::milliseconds eventless_wait{1000};
 
 /// Waits for an event that can change the verdict. A collection ignores writes to others, and the steps of each file.
@@ -115,8 +115,7 @@ private:
     const auto& problem = summary["problem"]["message"].text;
     show(has_safe_files ? "The files are safe. Waiting until the providers have the run's names and deletions."
                         : "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem));
-    WEIR_CHECK(
-        await_change(c_, name, from, awaits_head || has_safe_files || !has_flushed_ ? eventless_wait : max_event_wait));
+    WEIR_CHECK(await_change(c_, name, from, awaits_head || !has_flushed_ ? eventless_wait : max_event_wait));
     return std::optional<std::string>{};
   }
 

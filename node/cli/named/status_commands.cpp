@@ -23,6 +23,16 @@ void print_names_state(context& c, const json::value& names) {
          + (names["fix"].text.empty() ? "" : " " + names["fix"].text));
 }
 
+void print_cost_of_versions(context& c, const json::value& summary) {
+  std::vector<std::string> costs;
+  if (summary.has("oldVersionsCost") && summary["oldVersionsCost"].text != "0")
+    costs.push_back(fill("{oldVersionsCost:fil}", summary));
+  if (summary.has("oldVersionsRent") && summary["oldVersionsRent"].text != "0")
+    costs.push_back(usdfc_of(summary["oldVersionsRent"]) + " a month");
+  if (!costs.empty())
+    c.line("  versions  " + join_with(costs, " and ") + " more for old versions");
+}
+
 bool has_summary(const resolved_name& name) {
   return !name.is_dag() || name.kind == "ffs";
 }
@@ -79,14 +89,18 @@ int print_summary(context& c, const resolved_name& name) {
     c.line(fill("  problem   {problem.code}: {problem.message}", s));
   print_last_runs(c, runs);
   c.line(fill("  size      {size:size}", s) + (name.kind == "ffs" ? "" : " in " + count("files", "file")));
-  c.line("  contents  " + verdict_counts(s) + fill("; {local} of {contents} stored locally", s));
-  c.line("  deals     " + count("activeDeals", "active deal") + " for " + count("pieces", "piece"));
+  // The headline says all that a backup's owner needs to know of its contents and names, unless they are in trouble.
+  const bool is_backup = safety["newest"]["isBackup"].boolean() && safety["obstacle"].text.empty();
+  if (!is_backup || (s["verdict"].text != "safe" && s["verdict"].text != "in-progress")) {
+    c.line("  contents  " + verdict_counts(s) + fill("; {local} of {contents} stored locally", s));
+    c.line("  deals     " + count("activeDeals", "active deal") + " for " + count("pieces", "piece"));
+  }
   const bool is_rented = s.has("rent") && s["rent"].text != "0";
-  if (!is_rented || s["cost"].text != "0")
+  if ((!is_rented && !is_backup) || s["cost"].text != "0")
     c.line(fill("  cost      {cost:fil} for the term of the current deals, without gas", s));
   if (is_rented) {
     c.line("  rent      " + usdfc_of(s["rent"])
-           + " a month, without fees and the price of the data sets: see `weir warm`");
+           + " a month, without fees and the base price of each provider: see `weir warm`");
     if (s.has("rentedSize"))
       c.line(fill("  rented    {rentedSize:size} in all copies", s)
              + (s["oldVersionsRentedSize"].u64().value_or(0) == 0
@@ -94,11 +108,9 @@ int print_summary(context& c, const resolved_name& name) {
                     : fill(", and {oldVersionsRentedSize:size} for old versions", s)));
     print_warm_forecast(c);
   }
-  if (s.has("oldVersionsCost"))
-    c.line(fill("  versions  {oldVersionsCost:fil}", s)
-           + (s["oldVersionsRent"].text == "0" ? "" : " and " + usdfc_of(s["oldVersionsRent"]) + " a month")
-           + " more for old versions");
-  print_names_state(c, s["names"]);
+  print_cost_of_versions(c, s);
+  if (!is_backup || !safety["expected"].boolean())
+    print_names_state(c, s["names"]);
   print_recovery_state(c, catalog, "  recovery  ");
   if (name.kind == "collection")
     if (const auto settings = c.node().get("/collections/" + name.id + "/settings"))

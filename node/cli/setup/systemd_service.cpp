@@ -59,9 +59,22 @@ std::string quoted_word(const fs::path& path, bool is_argument) {
   return text + '"';
 }
 
+/// `OnFailure` would not do, because the unit never gives up restarting. The shell's line is for a program that is gone
+/// or lacks a library.
 std::string user_unit(const fs::path& program, const fs::path& config) {
+  const std::string without_program =
+      R"("$$0" --version >/dev/null || test -e "$$RUNTIME_DIRECTORY/told" || { notify-send --app-name=Weir )"
+      R"(--urgency=critical "Weir: The node cannot start." "Nothing is backed up, because the program does not run." )"
+      R"(&& touch "$$RUNTIME_DIRECTORY/told"; })";
+  const auto command = [&](const char* words) {
+    return quoted_word(program, false) + " " + words + " --config " + quoted_word(config, true);
+  };
   return std::string{unit_mark} + "\n[Unit]\nDescription=Weir storage node\n\n[Service]\nType=notify\nExecStart="
-         + quoted_word(program, false) + " node --config " + quoted_word(config, true) + R"(
+         + command("node") + "\nExecStartPost=-" + command("alert service started") + "\nExecStopPost=-"
+         + command("alert service stopped") + "\nExecStopPost=-/bin/sh -c '" + without_program + "' "
+         + quoted_word(program, true) + R"(
+RuntimeDirectory=weir
+RuntimeDirectoryPreserve=yes
 TimeoutStartSec=infinity
 Restart=on-failure
 RestartSec=5

@@ -10,6 +10,7 @@
 #include "node/cli/sync/backup.hpp"
 #include "node/cli/sync/sync.hpp"
 #include "node/cli/sync/sync_target.hpp"
+#include "node/cli/watchers/backup_watch.hpp"
 #include "node/config/default_file.hpp"
 #include "node/support/backup_source.hpp"
 #include "storage/hash/digest.hpp"
@@ -334,7 +335,10 @@ result<int> run_remote_backup(context& c, const std::string& source) {
   if (c.given().has("dry-run"))
     return remote_backup::preview(c, s, {});
   auto outcome = remote_backup::run_once(c, s);
-  if (outcome || !folder_sync::is_outage(outcome.error()))
+  const bool is_outage = !outcome && folder_sync::is_outage(outcome.error());
+  const watched_backup watched{s.source, s.collection, std::filesystem::path{s.file}.replace_extension(".told")};
+  report_backup_trouble(c, watched, to_status(outcome), is_outage);
+  if (!is_outage)
     return outcome;
   c.fail(outcome.error());
   return retry_later_status;

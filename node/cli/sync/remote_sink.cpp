@@ -76,8 +76,7 @@ status remote_sink::check_deletion(const weir::folder_sync::sync_plan& plan) {
 task<nothing> remote_sink::close(const weir::folder_sync::run_report& report, const status& done) {
   if (!done && is_outage(done.error()))
     return done.error();
-  return to_result(
-      target_.with_retries([&] { return recorder_.end(report.outcome, report.mount_points, report.is_backup); }));
+  return to_result(target_.with_retries([&] { return recorder_.end(report); }));
 }
 
 } // namespace weir::cli::folder_sync

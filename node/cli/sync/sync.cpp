@@ -245,7 +245,7 @@ void record_missing_source(context& c) {
     return;
   run_recorder recorder{c.node(), "/collections/" + (*found)["id"].text, c.argument(0), folder};
   if (recorder.begin(false))
-    (void)recorder.end({.problem = "The source is not a folder. Its disk may not be mounted."});
+    (void)recorder.end(sync_outcome{.problem = "The source is not a folder. Its disk may not be mounted."});
 }
 
 result<std::vector<std::string>> find_deletions(context& c) {

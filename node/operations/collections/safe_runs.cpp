@@ -68,7 +68,8 @@ result<moment_safety> judge_moment(const context& c, const moment_request& q) {
 } // namespace
 
 recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess) {
-  return {*c.node->commits.records, state, *c.node->actors.archive, assess, *c.node->actors.stopping};
+  return {*c.node->commits.records, state, *c.node->actors.archive, assess, evidence_for(c).read_due,
+          *c.node->actors.stopping};
 }
 
 task<recovery::run_safety> get_run_safety(const context& c, const run_safety_request& q) {

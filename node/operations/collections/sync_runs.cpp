@@ -1,5 +1,6 @@
 // The recorded runs of `weir sync` and of folder jobs.
 #include "actors/collections/sync_runs.hpp"
+#include "actors/collections/coverage_loss.hpp"
 
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/model/queue/job_progress.hpp"
@@ -145,6 +146,11 @@ operations table() {
       define<collections::end_run_request>("collections.endRun", "POST /collections/{id}/end-run", allow::appender,
                                            "Record the outcome of a run.",
                                            {.description = "A run that has ended stays as it is."}),
+      define<collections::acknowledge_loss_request>(
+          "collections.acknowledge", "POST /collections/{id}/acknowledge", allow::writer,
+          "Accept that a backup covers less than it did.",
+          {.description = "It ends the warning `backup-covers-less`, and the retention rule applies to the run before "
+                          "the loss again."}),
   };
 }
 

@@ -3,6 +3,8 @@
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/wallet/requests.hpp"
+#include "actors/model/warm/funds_moves.hpp"
+#include "actors/model/warm/requests.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "actors/model/warm/top_up.hpp"
@@ -126,6 +128,31 @@ result<std::optional<quota_view>> read_own_quota(const context& c) {
   return std::optional{quota_view{limit, used.bytes}};
 }
 
+/// For an account without a deposit. Its wallet is read again, because its owner may just have sent the money.
+task<std::optional<next_step>> find_funding_step(context c, warm::account_record known) {
+  using step = std::optional<next_step>;
+  constexpr std::chrono::seconds chain_timeout{3};
+  const task_promise<warm::account_record> first;
+  c.ask(warm::read_account{.from_chain = true}).then(first);
+  delay(c.self, c.node->actors.timer, chain_timeout).map([known](nothing) { return known; }).then(first);
+  WEIR_AWAIT_RESULT(const auto read, first.get_task());
+  const auto account = read.value_or(known);
+  const bool is_automatic = cluster::is_auto_deposit_on(*c.newest(), c.node->actors.archive.get());
+  if (!account.funds.zero())
+    co_return step{};
+  if (account.tokens.zero() && is_automatic)
+    co_return step{
+        {"funds", "Send USDFC and a little FIL to the node's account. The node deposits the USDFC.", "weir warm"}};
+  if (account.tokens.zero())
+    co_return step{{"funds",
+                    "Send USDFC and a little FIL to the account that `weir warm` shows, and deposit the USDFC.",
+                    "weir wallet deposit 10USDFC"}};
+  if (warm::lacks_gas(account))
+    co_return step{{"funds", "The USDFC has arrived. Its deposit needs a little FIL for gas.", "weir warm"}};
+  co_return is_automatic ? step{{"funds", "The USDFC has arrived, and the node is depositing it.", "weir warm"}}
+                         : step{{"funds", "The USDFC has arrived. Deposit it.", "weir wallet deposit AMOUNT"}};
+}
+
 /// Only a node that pays for nothing yet asks the chain. One that runs out of funds later has a condition.
 task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
   using step = std::optional<next_step>;
@@ -147,13 +174,10 @@ task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
     co_return step{};
   if (payer == wallets.end())
     co_return step{{"wallet", "Create the node's wallet.", "weir wallet new"}};
-  if (is_warm && cluster::is_auto_deposit_on(*state, c.node->actors.archive.get()))
-    co_return step{
-        {"funds", "Send USDFC and a little FIL to the node's account. The node deposits the USDFC.", "weir warm"}};
-  if (is_warm)
-    co_return step{{"funds",
-                    "Send USDFC and a little FIL to the account that `weir warm` shows, and deposit the USDFC.",
-                    "weir wallet deposit 10USDFC"}};
+  if (is_warm) {
+    WEIR_AWAIT(auto funding, find_funding_step(c, account ? account->value : warm::account_record{}));
+    co_return funding;
+  }
   const list_balances request{std::vector{payer->value.addr}, balance_timeout};
   WEIR_AWAIT(const auto balances, c.ask(request));
   if (!balances.empty() && balances[0].balance.zero() && balances[0].market.escrow.zero())

@@ -18,6 +18,8 @@ using recovery::catalog_review;
 recovery_check check_catalog(const catalog_review& r, std::optional<unix_ms> kept_until) {
   if (r.settings.is_rent_ended)
     return {"catalog", "skipped", "The rent was ended, so no catalog is kept until the node has data again.", {}};
+  if (r.settings.catalog && !r.survey.has_pieces && !r.has_waiting_marker)
+    return {"catalog", "skipped", "The catalog goes to providers with the first data.", {}};
   const auto unreadable = std::ranges::find_if(r.current, [](const auto& p) { return p.read_problem.any(); });
   recovery_check check{"catalog", "warning", "No part of the catalog is recoverable from the seed words yet.", {}};
   if (!r.retrievable.empty())

@@ -69,6 +69,19 @@ result<setup_check> check_encryption(const services& node) {
                      "Unless it is public, pass --encrypt to its next `weir sync`."};
 }
 
+/// Only for a node whose new data it applies to.
+std::optional<setup_check> check_data_reduction(const services& node) {
+  const auto settings = effective_archive_settings(*node.newest(), node.actors.archive.get()).value_or({});
+  if (!settings.encrypt)
+    return std::nullopt;
+  if (settings.data_reduction)
+    return setup_check{"data-reduction", check_status::ok,
+                       "New data is compressed, and large files reuse their blocks."};
+  return setup_check{
+      "data-reduction", check_status::skipped,
+      "Data reduction is off, as it is after an upgrade. `weir data-reduction on` lowers the rent of new data."};
+}
+
 class setup_probes : public std::enable_shared_from_this<setup_probes> {
 public:
   setup_probes(context c, task_promise<doctor_report> done) : call_{std::move(c)}, done_{std::move(done)} {}
@@ -205,6 +218,8 @@ private:
     checks.insert(checks.end(), warm_.checks.begin(), warm_.checks.end());
     if (auto encryption = check_encryption(*call_.node))
       checks.push_back(*std::move(encryption));
+    if (auto reduction = warm_.is_default ? check_data_reduction(*call_.node) : std::nullopt)
+      checks.push_back(*std::move(reduction));
     if (reachability_)
       checks.push_back(*reachability_);
     const auto add = [](doctor_report& to, const std::vector<setup_check>& more) {

@@ -214,6 +214,20 @@ TEST_F(arriving_data, an_interrupted_first_upload_does_not_fail_while_it_stores_
   EXPECT_EQ(found(), "sync-failing:photos serious;");
 }
 
+TEST_F(arriving_data, interrupted_runs_are_a_notice_while_they_store_files) {
+  add_job_run("schedule", {});
+  add_sync({.files = 1});
+  for (int day = 0; day < 6; ++day) {
+    put(sync_run{photos.id, ++number});
+    write();
+    add_job_run("retry", {errc::shutting_down});
+  }
+  EXPECT_EQ(found(), "sync-failing:photos:interrupted notice;");
+  for (int day = 0; day < 4; ++day)
+    add_job_run("retry", {errc::io});
+  EXPECT_EQ(found(), "job-failing:nightly serious;sync-failing:photos:interrupted notice;");
+}
+
 TEST_F(arriving_data, a_complete_run_of_another_folder_hides_nothing) {
   for (int night = 0; night < 3; ++night) {
     add_failed_sync("laptop/");

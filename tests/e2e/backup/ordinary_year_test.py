@@ -1,10 +1,10 @@
 #!/usr/bin/env python3
-"""The ordinary year of a home backup: every alert needs a person, none is missing, and a recent run is safe.
+"""The ordinary year of a home backup: every alert needs a person, none is missing, and a recent run is recoverable.
 
-The user follows docs/home-backup.md, with the real proving period and today's fees. The machine is off at night, so each morning's
-start makes up the run of 02:00. support/year/plan.py has the holidays, outages, drills and planted troubles.
+The user follows docs/home-backup.md, with the real proving period and today's fees. Her laptop is on for five hours on weekdays,
+so each start makes up the run of 02:00. support/year/plan.py has the missed days, the providers' faults, the drills and the planted troubles.
 
-It runs one month, or with WEIR_YEAR=full the year. WEIR_YEAR_DAYS ends either early, and WEIR_YEAR_SEED chooses the seed.
+It runs eight weeks, or with WEIR_YEAR=full the year. WEIR_YEAR_DAYS ends either early, and WEIR_YEAR_SEED chooses the seed.
 TMPDIR must not be a tmpfs, where the mapped writes of SQLite leave the times of its file unchanged.
 """
 import contextlib
@@ -14,7 +14,7 @@ import random
 
 from support.datasets.services import serving
 from support.harness import Failure, check, run_tests
-from support.model.timeline import DAY, HOUR
+from support.model.timeline import HOUR
 from support.node.faults import as_ordinary_user
 from support.node.signals import Receiver
 from support.polling import eventually
@@ -22,17 +22,17 @@ from support.servers.push_monitor import Monitor, push_monitor
 from support.warm.days import public_network
 from support.year.audit import Audit
 from support.year.drill import Snapshot, run_drill
-from support.year.files import PRIVATE_FOLDER, ExternalDisk, HomeFiles
+from support.year.files import MOVED_FOLDER, PRIVATE_FOLDER, ExternalDisk, HomeFiles
 from support.year.machine import Machine
 from support.year.network import Network
-from support.year.plan import MONTH, YEAR
-from support.year.troubles import GoneSource, LowFunds, UnreadableFolder
+from support.year.plan import SHORT, YEAR
+from support.year.troubles import CannotStart, GoneSource, Level, LowFunds, MovedFolder, Stall, UnreadableFolder, WrongClock
 
-PLAN = YEAR if os.environ.get("WEIR_YEAR") == "full" else MONTH
+PLAN = YEAR if os.environ.get("WEIR_YEAR") == "full" else SHORT
 LAST_DAY = min(int(os.environ.get("WEIR_YEAR_DAYS", PLAN.length)), PLAN.length)
 SEED = int(os.environ.get("WEIR_YEAR_SEED", "1"))
-MORNING_HOUR, EVENING_HOUR = 7, 22
-MAX_SAFE_RUN_AGE, MIN_FRESH_PERCENT = 4 * DAY, 95
+MORNING_HOUR, HOURS_ON = 7, 5
+MAX_RUN_AGE, MIN_FRESH_PERCENT = 4, 95  # the age counts the days on which the machine was on
 
 
 class Year:
@@ -42,13 +42,18 @@ class Year:
         home = folder / "home"
         self.files, self.disk = HomeFiles(home, SEED), ExternalDisk(folder, SEED)
         self.machine = Machine(home, network, as_ordinary_user(folder))
-        self.troubles = [UnreadableFolder("home", PLAN.unreadable, home / PRIVATE_FOLDER), GoneSource("disk", PLAN.disk_gone, self.machine),
-                         LowFunds(self.machine, PLAN.withdrawal)]
+        self.cannot_start = CannotStart(PLAN.cannot_start, self.machine, folder / "runtime")
+        self.troubles = [UnreadableFolder(PLAN, home / PRIVATE_FOLDER), GoneSource(PLAN, self.machine),
+                         LowFunds(self.machine, PLAN.withdrawal), MovedFolder(PLAN.moved, home / MOVED_FOLDER, folder / MOVED_FOLDER),
+                         WrongClock(PLAN.wrong_clock, self.machine), self.cannot_start]
+        if PLAN.stall:
+            self.troubles.append(Stall(PLAN.stall, self.machine))
         self.audit = Audit(self.machine, monitor, receiver, self.troubles)
         self.words = ""
         self.snapshots: dict[int, Snapshot] = {}
-        self.safe_day = 0
-        self.safe_run_ages: dict[int, int] = {}  # in epochs, on the evenings that have no excuse
+        self.liar = ""
+        self.recoverable_day = 0
+        self.run_ages: dict[int, int] = {}  # on the evenings that have no excuse
 
     def set_up_node(self) -> None:
         """A short heartbeat interval also speeds up the alerts."""
@@ -75,9 +80,14 @@ class Year:
                 self.network.begin_outage(number)
             elif day == outage.stop:
                 self.network.end_outage()
+        if day in (PLAN.wrong_bytes.start, PLAN.wrong_bytes.stop):
+            self.liar = self.liar or self.network.holder(1)
+            self.network.warm.set(self.liar, corrupt_retrieval="on" if day in PLAN.wrong_bytes else "off")
+        if day == PLAN.notice:
+            self.network.warm.set(self.network.holder(0), terminate="all")
         if day == 1:
             self.set_up_node()
-        if not PLAN.is_holiday(day):
+        if PLAN.is_on(day):
             self.files.change(day)
             self.disk.change(day, PLAN.has_disk(day))
             for trouble in self.troubles:
@@ -86,21 +96,35 @@ class Year:
 
     def check_runs(self, day: int) -> None:
         for name, run in self.machine.await_runs().items():
-            if self.network.day_of(run["started"]) != day:
+            if self.network.day_of(run["started"] - self.network.clock_error_s * 1000) != day:
                 self.audit.fault(f"the run of {name} is not made up", run)
             elif (run["state"] == "done") != (name == "home" or PLAN.has_disk(day)) and not (name == "home" and day in PLAN.unreadable):
                 self.audit.fault(f"the run of {name} ends as {run['state']}", run)
 
-    def read_safe_run(self, day: int) -> int:
-        """Returns its age in epochs. Before the first run is safe, that is the age of the backup."""
-        run = self.machine.get("/collections/home")["runs"]["safe"]
-        self.safe_day = self.network.day_of(run["started"]) if run else 0
-        age = self.network.head - (self.network.epoch_of(run["started"]) if run else self.network.epoch_at(1, MORNING_HOUR))
-        if not PLAN.may_lag(day) and not any(trouble.is_present(day) for trouble in self.troubles):
-            self.safe_run_ages[day] = age
+    def read_recoverable_run(self, day: int) -> int:
+        """Returns its age. It is at least the run that the headline names."""
+        run = self.machine.get("/collections/home")["runs"]["recoverable"]
+        self.recoverable_day = self.network.day_of(run["started"]) if run else 0
+        age = PLAN.days_on(self.recoverable_day + 1, day)
+        if not any(trouble.is_present(day) for trouble in self.troubles):
+            self.run_ages[day] = age
         return age
 
+    def pass_day_without_node(self) -> None:
+        check(not self.machine.node.start(**self.network.clock()).wait_ready(), "the node starts")
+        self.cannot_start.run_hook("stopped")
+        self.audit.judge_alerts([self.cannot_start])
+
+    def pass_day_without_network(self, day: int) -> None:
+        with self.machine.without_network():
+            self.check_runs(day)
+            eventually(lambda: any(each["subject"] == "chain" for each in self.audit.read_conditions()), "the notice")
+            for each in self.audit.read_conditions():
+                if Level.of(each) > Level.NOTICE and not any(t.concerns(each) and t.is_present(day) for t in self.troubles):
+                    self.audit.fault(f"without a network, {each['id']} is {each['severity']}", each)
+
     def pass_day(self, day: int) -> None:
+        end = self.network.head + HOURS_ON * HOUR
         self.machine.start()
         if day == 1:
             self.start_backups()
@@ -108,26 +132,26 @@ class Year:
         self.audit.check_heartbeat()
         for trouble in self.troubles:
             trouble.after_runs(day)
-        self.machine.run_until(self.network.epoch_at(day, EVENING_HOUR))
+        self.machine.run_until(end)
         conditions = [f"{each['id']} ({each['severity']})" for each in self.audit.check_evening()]
-        print(f"day {day}: the safe run is {self.read_safe_run(day) / DAY:.1f} days old", *conditions, sep="; ", flush=True)
+        print(f"day {day}: the recoverable run is {self.read_recoverable_run(day)} days old", *conditions, sep="; ", flush=True)
         self.machine.await_runs()
         self.machine.stop()
 
     def drill(self, day: int) -> None:
         try:
-            check(self.safe_day, "no run is safe")
-            restored = run_drill(self.folder / f"drill-{day}", self.network, self.words, self.snapshots, self.safe_day)
+            check(self.recoverable_day, "no run is recoverable")
+            restored = run_drill(self.folder / f"drill-{day}", self.network, self.words, self.snapshots, self.recoverable_day)
             print(f"day {day}: the drill restored the run of day {restored}", flush=True)
         except Failure as failure:
             self.audit.fault(f"the drill of day {day} fails", str(failure))
 
     def check_totals(self) -> None:
-        old = [day for day, age in self.safe_run_ages.items() if age > MAX_SAFE_RUN_AGE]
-        fresh, evenings = len(self.safe_run_ages) - len(old), len(self.safe_run_ages)
-        print(f"the safe run was recent on {fresh} of {evenings} evenings", flush=True)
+        old = [day for day, age in self.run_ages.items() if age > MAX_RUN_AGE]
+        fresh, evenings = len(self.run_ages) - len(old), len(self.run_ages)
+        print(f"the recoverable run was recent on {fresh} of {evenings} evenings", flush=True)
         if 100 * fresh < MIN_FRESH_PERCENT * evenings:
-            self.audit.fault("the safe run is too often old", f"on the days {old}")
+            self.audit.fault("the recoverable run is too often old", f"on the days {old}")
         for trouble in self.troubles:
             if LAST_DAY == PLAN.length and trouble.fixed_on is None:
                 self.audit.fault(f"{trouble.name} did not come and go")
@@ -139,8 +163,10 @@ class Year:
             self.audit.day = day
             try:
                 self.pass_night(day)
-                if not PLAN.is_holiday(day):
-                    self.pass_day(day)
+                if day in PLAN.cannot_start:
+                    self.pass_day_without_node()
+                elif PLAN.is_on(day):
+                    self.pass_day_without_network(day) if day in PLAN.offline else self.pass_day(day)
             except (Failure, OSError) as failure:
                 raise Failure(f"day {day}: {failure}; earlier faults: {self.audit.faults}").with_traceback(failure.__traceback__) from None
             if day in PLAN.drills:

@@ -45,7 +45,9 @@ def the_last_two_weeks_are_serious_and_the_named_amount_ends_that(folder: pathli
         site.deposit()
         site.await_safe(site.add("film"))
         check(rig.severity("warm-account") == "", f"a funded node warns: {rig.conditions()}")
-        for days, severity in ((16, "warning"), (13, "serious")):
+        screen = rig.exit_status("status")[1] + rig.exit_status("doctor")[1]
+        check("Send " not in screen and int(site.account()["topUp"]["amount"]) > 0, screen)
+        for days, severity in ((46, "warning"), (43, "serious")):  # new data stops a month before the funds end
             account = site.account()
             rig.api.post("/api/v1/warm/withdraw", {"amount": str(int(account["available"]) - int(account["rent"]) * days // 30)})
             await_severity(rig, site, severity)
@@ -78,6 +80,18 @@ def waiting_data_counts_and_an_automatic_deposit_needs_gas(folder: pathlib.Path)
         site.net.fund(top_up["address"], "0.1FIL")
         site.await_safe(content)
         await_severity(rig, site, "")
+
+
+def a_new_node_warns_of_nothing_and_sees_the_money_arrive(folder: pathlib.Path) -> None:
+    with signal_rig(folder) as rig:
+        site = unfunded_site(rig, "--catalog", "--encrypt")
+        seed_words(site.api)
+        check("Warning" not in (screen := rig.exit_status("status")[1]) and "Send USDFC" in screen, screen)
+        for amount in ("1FIL", "5USDFC"):
+            site.net.fund(site.api.get("/api/v1/warm")["ethAddress"], amount)
+        site.until(lambda: "has arrived" in rig.api.get("/api/v1/status")["nextStep"]["text"], "the next step", 1)
+        checks = {one["name"]: one for one in site.api.get("/api/v1/doctor")["checks"]}
+        check("data-reduction on" in checks["data-reduction"]["detail"], f"{checks}")
 
 
 def add_four_times_a_day(site: Site) -> None:
@@ -131,4 +145,5 @@ def a_recovery_without_data_does_not_blame_the_words(folder: pathlib.Path) -> No
 if __name__ == "__main__":
     run_tests([the_last_two_weeks_are_serious_and_the_named_amount_ends_that, waiting_data_counts_and_an_automatic_deposit_needs_gas,
                a_first_backup_is_not_extrapolated, status_and_warm_keep_the_data_equally_long,
-               the_views_of_a_home_node_speak_of_its_own_state, a_recovery_without_data_does_not_blame_the_words])
+               the_views_of_a_home_node_speak_of_its_own_state, a_recovery_without_data_does_not_blame_the_words,
+               a_new_node_warns_of_nothing_and_sees_the_money_arrive])

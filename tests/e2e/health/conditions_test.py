@@ -6,12 +6,13 @@ import re
 import shutil
 
 from support.accounts.users import As
-from support.checks import problem_of
+from support.checks import problem_of, same
 from support.clients.ffs_tenant import COLD, Tenant
 from support.cluster.condition_rows import CLUSTER_ROWS
 from support.contents.versions import Files
 from support.harness import check, run_tests, weir, write_tree
 from support.node.condition_table import Steps, case_of, row_decorator
+from support.node.jobs import back_up
 from support.node.signals import DAY, TOO_LONG, Rig, flip_bit, refusing_writes, signal_rig
 from support.polling import eventually
 from support.recovery.condition_rows import RECOVERY_ROWS
@@ -86,6 +87,9 @@ def the_only_copy_is_slashed(rig: Rig) -> Steps:
     yield
     screen = rig.exit_status("status")[1]
     check("film: " in screen and f"weir explain {content['id']}" in screen, screen)
+    same(rig.conditions()["data-lost"]["owner"], "local")
+    rig.pass_days(2)
+    same([each["name"] for each in rig.api.get("/api/v1/debug/services")["items"] if each["failing"]], [])
     rig.weir("rm", content["id"])
 
 
@@ -95,7 +99,8 @@ def a_slashed_copy_is_not_replaced(rig: Rig) -> Steps:
     content = rig.add_safe("film", copies=2)
     rig.set_providers(max_piece="256")
     rig.set_providers([content["deals"][0]["provider"]], slash_at="1")
-    yield lambda: rig.advance(100)
+    rig.until(lambda: "data-at-risk:repair" in rig.conditions(), "the notice", 100)
+    yield lambda: rig.advance(DAY // 2)
     rig.set_providers(max_piece=str(1 << 30))
     yield lambda: rig.advance(300)
 
@@ -203,17 +208,20 @@ def a_tenant_without_repair_loses_a_copy(rig: Rig) -> Steps:
 
 
 @row("chain-unreachable", "warning")
-def the_chain_has_not_answered_for_two_days(rig: Rig) -> Steps:
+def the_chain_has_not_answered_on_two_days(rig: Rig) -> Steps:
     rig.start().environment["WEIR_DEVNET_CLOCK_OFFSET"] = "2d"
     eventually(lambda: rig.api.get("/api/v1/summary")["asOf"], "a head")
     rig.cluster.devnet.stop()
     rig.restart()
     content = rig.api.upload("ledger", {"": b"ledger"})
+    eventually(lambda: rig.severity("chain-unreachable") == "notice", "the notice of the first day")
+    rig.node.environment["WEIR_DEVNET_CLOCK_OFFSET"] = "3d"
+    rig.restart()
     yield
     rig.weir("rm", content["id"])
 
 
-@row("state-unknown", "serious")
+@row("state-unknown", "notice")
 def a_start_without_the_chain(rig: Rig) -> Steps:
     rig.start()
     rig.add_safe("film")
@@ -225,13 +233,77 @@ def a_start_without_the_chain(rig: Rig) -> Steps:
     check(devnet.start().wait_ready(), devnet.tail())
 
 
+@row("deals-not-followed", "serious")
+def the_second_day_without_the_chain(rig: Rig) -> Steps:
+    rig.start()
+    rig.add_safe("film")
+    devnet, port = rig.cluster.devnet, rig.cluster.control.base.rsplit(":", 1)[1]
+    devnet.stop()
+    for offset, severity in (("3d", "notice"), ("4d", "serious")):
+        rig.node.environment["WEIR_DEVNET_CLOCK_OFFSET"] = offset
+        rig.restart()
+        eventually(lambda wanted=severity: rig.severity("deals-not-followed") == wanted, f"the condition to be {severity}")
+    yield
+    devnet.arguments += ["--port", port]
+    check(devnet.start().wait_ready(), devnet.tail())
+
+
+@row("clock-wrong", "warning")
+def a_start_with_the_clock_a_year_ahead(rig: Rig) -> Steps:
+    rig.start()
+    for error in ("365d", "0"):
+        rig.pass_days(0)
+        rig.node.environment["WEIR_DEVNET_CLOCK_ERROR"] = error
+        rig.restart()
+        yield
+
+
+@row("backup-stale", "warning", cause="sync-overdue")
+def a_backup_without_a_catalog_stays_paused(rig: Rig) -> Steps:
+    rig.start()
+    (source := rig.folder / "home").mkdir()
+    back_up(rig.api, source)
+    rig.weir("queue", "pause", "home")
+    rig.pass_days(5)
+    eventually(lambda: rig.alerts("sync-overdue"), "the alert of the cause")
+    check(not rig.severity("backup-stale"), "it is raised too early")
+    rig.pass_days(20)
+    yield
+    back_up(rig.api, source)
+
+
+@row("backup-stale", "serious")
+def the_rescans_of_a_data_set_have_stopped(rig: Rig) -> Steps:
+    replicate(rig, watch=True)
+    rig.weir("queue", "set", "nightly", "--kind", "rescan", "--source", "survey", "--every", "1d", "--max-wait", "3d")
+    rig.until(lambda: rig.api.get("/api/v1/summary")["verdict"] == "safe", "the copies")
+    for days, severity in ((9, ""), (2, "warning")):
+        rig.pass_days(days)
+        same(rig.severity("backup-stale"), severity)
+    rig.pass_days(7)
+    yield
+    rig.weir("queue", "run", "nightly")
+
+
+@row("backup-covers-less", "warning", chain=False)
+def a_folder_has_become_a_link(rig: Rig) -> Steps:
+    rig.start()
+    write_tree(source := rig.folder / "home", {"Pictures/a": b"a", "b": b"b"})
+    back_up(rig.api, source)
+    (source / "Pictures").rename(rig.folder / "disk")
+    (source / "Pictures").symlink_to(rig.folder / "disk")
+    back_up(rig.api, source)
+    yield
+    rig.weir("collection", "acknowledge", "home")
+
+
 @row("warm-account", "warning")
 def the_deposit_runs_low(rig: Rig) -> Steps:
     site = Site(rig.start("--storage", "warm").api, WarmDevnet(rig.cluster.control, ""))
     site.deposit()
     site.close_bucket(content := site.add("film", copies=1))
     site.await_safe(content)
-    rig.api.post("/api/v1/warm/withdraw", {"amount": str(int(site.account()["available"]) - int(site.account()["rent"]) // 2)})
+    rig.api.post("/api/v1/warm/withdraw", {"amount": str(int(site.account()["available"]) - int(site.account()["rent"]) * 5 // 3)})
     yield lambda: (rig.advance(1), site.account())
     site.deposit()
 
@@ -365,10 +437,10 @@ def a_quota_refuses_four_nights(rig: Rig) -> Steps:
     files.put("next", bytes(200_000))
 
 
-def replicate(rig: Rig, *options: object) -> None:
+def replicate(rig: Rig, *options: object, watch: bool = False) -> None:
     write_tree(source := rig.folder / "source", {"a": b"a" * 5000})
     rig.start("--reference-root", source)
-    rig.weir("prep", "start", "--name", "survey", "--path", source, "--deal-size", "1MiB")
+    rig.weir("prep", "start", "--name", "survey", "--path", source, "--deal-size", "1MiB", *["--watch"] * watch)
     rig.weir("rep", "start", "--dataset-id", "survey", "--min-replicas", 1, *options)
 
 

@@ -1,11 +1,11 @@
 #!/usr/bin/env python3
 """Desktop notifications, the test alert, and setting both up. notify-send is a stand-in that records its arguments."""
-import os
 import pathlib
 import tomllib
 
 from support.cluster.fixture import Cluster
 from support.harness import Api, check, devnet_node, run_tests, weir
+from support.node.desktop import Desktop
 from support.node.faults import run_weir
 from support.node.set_up import at_terminal, init_words, with_fake_systemd
 from support.node.signals import DAY, Rig, signal_rig
@@ -14,21 +14,6 @@ from support.recovery.steps import seed_words
 from support.servers.push_monitor import SECRET
 from support.values import Json
 from support.warm.site import WARM, funded_site
-
-
-class Desktop:
-    def __init__(self, folder: pathlib.Path) -> None:
-        self.session, self.calls, self.refusals = folder / "session", folder / "notifications", folder / "refusals"
-        (folder / "bin").mkdir()
-        program = folder / "bin/notify-send"
-        program.write_text(f"#!/bin/sh\n[ -e '{self.session}' ] || {{ echo >> '{self.refusals}'; exit 1; }}\n"
-                           f"printf '%s\\n' \"$*\" >> '{self.calls}'\n")
-        program.chmod(0o755)
-        self.calls.touch()
-        self.path = f"{folder / 'bin'}:{os.environ['PATH']}"
-
-    def shown(self, text: str = "") -> list[str]:
-        return [line for line in self.calls.read_text().splitlines() if text in line]
 
 
 def start_with_desktop(rig: Rig, *options: object) -> Desktop:
@@ -83,6 +68,7 @@ def the_test_alert_reports_each_way(folder: pathlib.Path) -> None:
             return {one["way"]: one["outcome"] for one in report["items"]}
         rig.receiver.status = 500
         check(outcomes(1) == {"heartbeat": "sent", "alert-url": "failed", "notify-desktop": "failed"}, "a failure is not reported")
+        check((found := alerts_check(rig.api))["status"] == "warning" and "was not shown" in found["detail"], f"{found}")
         rig.receiver.status = 200
         desktop.session.touch()
         check(set(outcomes(0).values()) == {"sent"}, "a way has failed")

@@ -147,6 +147,21 @@ def a_mix_is_kept_and_named(folder: pathlib.Path) -> None:
         check("mix" not in h.get("home")[1], "a later run has not ended the warning")
 
 
+def a_move_by_hand_and_an_empty_collection_are_no_mix(folder: pathlib.Path) -> None:
+    with home(folder) as h:
+        h.run(a="a", b="b")
+        screen = h.text("status", "home")
+        check(not any(words in screen for words in ("contents", "data set", "FIL", "catalog write")), screen)
+        h.await_run(1)
+        h.node.api.post("/api/v1/collections", {"name": "empty"})
+        h.node.api.post("/api/v1/collections/empty/runs", {})
+        weir(h.node.api, "collection", "mv", "home", "a", "moved")
+        weir(h.node.api, "catalog", "write")
+        h.pass_until(lambda: h.node.api.get("/api/v1/catalog")["upToDate"], "the catalog")
+        same(warnings(h.come_back()) & {"mixed-runs"}, set())
+        same(sorted(h.get("home")[0]), ["b", "moved"])
+
+
 def retention_spares_the_safe_run_and_a_removal_ends_it(folder: pathlib.Path) -> None:
     with home(folder) as h:
         first = h.run(kept="1", deleted="gone")
@@ -223,4 +238,4 @@ if __name__ == "__main__":
     run_tests([duplicates_and_deletions_travel_with_the_runs_piece, a_second_run_of_the_day_waits_unless_a_command_waits_for_it,
                a_mix_is_kept_and_named, retention_spares_the_safe_run_and_a_removal_ends_it, a_wait_ignores_later_files,
                few_pieces_of_a_large_run_carry_the_catalog, only_a_run_that_ended_and_has_its_files_is_whole,
-               a_deleted_file_of_the_safe_run_makes_room_in_the_budget])
+               a_deleted_file_of_the_safe_run_makes_room_in_the_budget, a_move_by_hand_and_an_empty_collection_are_no_mix])

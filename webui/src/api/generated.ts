@@ -2180,13 +2180,15 @@ export type RunFailure = {
 }
 
 export type RunSafety = {
-  safe: SyncRun | null // The newest run that the seed words would bring back whole.
+  safe: SyncRun | null // The newest run that the seed words would bring back whole, with all its copies.
   newest: SyncRun | null // The newest run, in any state.
   pendingFiles: number // The collection's present files whose first copies are being made.
   laterChanges: boolean // A later run than the safe one has reached its end, and has changed something.
   expected: boolean // That run is a backup's, which `buckets.flush` sends at once with its names.
   awaitsCatalog: boolean // The files of that run are safe, but no readable part of the catalog has it.
   obstacle: string // Why no run can become safe; empty if one can.
+  recoverable: SyncRun | null // The newest run that they would bring back whole from at least one copy.
+  shortfall: string // What that run lacks, as a sentence. Empty if it is safe, or if it only follows the safe one in the usual way.
 }
 
 export type S3Key = {
@@ -2464,7 +2466,7 @@ export type Token = {
 }
 
 export type TopUp = {
-  by: number // The epoch at which the free funds run out.
+  by: number // The epoch at which the funds stop the first thing, which is usually new data.
   date: string // Its day in UTC, as in 2027-07-03. Empty until the node has seen a head of the chain.
   amount: string // In attoUSDFC: what is missing today and three months of rent and fees, in whole tokens.
   token: string
@@ -2472,7 +2474,7 @@ export type TopUp = {
   gas: string // The attoFIL that the address also needs for gas, or 0.
   automatic: boolean // The node deposits the tokens that arrive.
   urgent: boolean // The funds do not cover 14 days of rent and fees, with the data that waits.
-  instruction: string // What to do, in words.
+  instruction: string // What to do, in words. It asks for USDFC only within 90 days of the date.
 }
 
 export type TrackedClient = {

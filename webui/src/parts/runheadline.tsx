@@ -3,19 +3,22 @@ import { useEffect } from 'preact/hooks'
 import type { CollectionWithVerdict, QueueJob, RunSafety } from '../api/generated'
 import { useResource, type Items } from '../live/resource'
 import { bytes, count, plural } from '../words/amounts'
+import { capitalized } from '../words/names'
 import { runTime } from '../words/time'
 
 const progressMs = 3000
 
 /** The sentences of `weir status`. Empty if there is nothing to say. */
-export function runHeadline({ safe, newest, obstacle, pendingFiles, laterChanges }: RunSafety): string {
+export function runHeadline({ safe, recoverable, shortfall, newest, obstacle, pendingFiles, laterChanges }: RunSafety): string {
   if (!newest) return ''
   if (obstacle) return newest.isBackup ? `No run is safe. ${obstacle}` : ''
+  const named = shortfall ? recoverable : safe
+  const later = pendingFiles ? `${plural(pendingFiles, 'file')} ${pendingFiles === 1 ? 'is on its' : 'are on their'} way.` : safe && laterChanges && 'Later changes are not safe yet.'
   return [
-    safe ? `Safe as of ${runTime(safe.started)}.` : 'No run is safe.',
-    safe?.failed && `That run left out ${plural(safe.failed, 'path')}.`,
-    safe?.busy && `${plural(safe.busy, 'file')} changed while being read.`,
-    pendingFiles ? `${plural(pendingFiles, 'file')} ${pendingFiles === 1 ? 'is on its' : 'are on their'} way.` : safe && laterChanges && 'Later changes are not safe yet.',
+    !named ? 'No run is safe.' : shortfall ? `${capitalized(runTime(named.started))} can be recovered. ${shortfall}` : `Safe as of ${runTime(named.started)}.`,
+    named?.failed && `That run left out ${plural(named.failed, 'path')}.`,
+    named?.busy && `${plural(named.busy, 'file')} changed while being read.`,
+    !shortfall && later,
   ].filter(Boolean).join(' ')
 }
 

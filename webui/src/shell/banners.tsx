@@ -4,6 +4,7 @@ import { at } from '../api/http'
 import { otherSince, retry, revision, status } from '../live/feed'
 import { hasChain, node, scarce } from '../live/node'
 import { upToThen } from '../live/events'
+import { session } from '../live/session'
 import { Command } from '../parts/text'
 import { link } from '../routes'
 import { bytes, count } from '../words/amounts'
@@ -99,10 +100,10 @@ function Chain() {
   )
 }
 
-/// As the stream says it now; the page of the node says more.
+/// As the stream says it now; the page of the node says more. Only the operator can free space.
 function Disk() {
   const store = node.value?.store
-  if (!store || !scarce(store)) return null
+  if (!store || !scarce(store) || !session.value?.admin) return null
   return (
     <div class="banner wait" role="status">
       <b>Disk space is low: {bytes(store.freeBytes)} free.</b> Stored data is not affected, but new data and pieces are rejected once the disk is full.

@@ -4,6 +4,7 @@
 #include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/other_bytes.hpp"
+#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/lifecycle/repacking_rules.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "actors/model/warm/pull_sources.hpp"
@@ -113,6 +114,8 @@ void piece_preparer::end_restore(const promise_key& key, const status& outcome) 
     return scheduler_.mark_piece(key.piece);
   }
   scheduler_.postpone(key, outcome.error());
+  if (repair::has_no_source(*service_.newest(), key.piece).value_or(false)) // a loss is no failure of this service
+    service_.report_outcome(plan_scheduler::item_of(key), {});
   // Each try can download the whole piece, so the delay grows with the time for which it has failed.
   const auto head = service_.current_epoch();
   const auto failing_for = head - unrestorable_since_.try_emplace(key.piece, head).first->second;

@@ -46,7 +46,7 @@ def run_drill(home: pathlib.Path, network: Network, words: str, snapshots: dict[
     check(network.warm.sets() == sets and not network.has_messages(), "the drill has changed the sets at the providers")
     tree = tree_of(restored)
     day = next((day for day, snapshot in snapshots.items() if snapshot.tree == tree), 0)
-    check(day >= safe_day, f"the run of day {safe_day} is called safe, and the recovery equals that of day {day or 'none'}. "
+    check(day >= safe_day, f"the run of day {safe_day} is called recoverable, and the recovery equals that of day {day or 'none'}. "
                            f"It differs in {differences(tree, snapshots[safe_day].tree)[:10]}. The report: {str(report)[:2000]}")
     git(restored / REPOSITORY, "fsck", "--full", "--strict")
     check_database(restored / DATABASE, snapshots[day].rows)

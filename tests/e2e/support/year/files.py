@@ -12,7 +12,7 @@ from support.harness import DEADLINE, check, write_tree
 from support.values import MIB
 
 REPOSITORY, DATABASE, MAILBOX, PRIVATE_FOLDER = "code/project", ".local/share/notes/notes.db", "Mail/inbox.mbox", "Documents/taxes"
-NODE_FOLDER = ".local/share/weir"
+NODE_FOLDER, MOVED_FOLDER = ".local/share/weir", "Videos"
 FIRST_MAILBOX_SIZE, DAILY_MAIL_SIZE = MIB, 28_000  # The mailbox passes 8 MiB in September.
 Tree = dict[str, str]  # The digest of each file. That of a folder is empty.
 
@@ -46,6 +46,7 @@ class HomeFiles:
         write_tree(top, {f"{PRIVATE_FOLDER}/return-{number}.pdf": self.random.randbytes(9000) for number in range(5)})
         write_tree(top, {"Documents/letter.txt": self.text(2000), f"{REPOSITORY}/README": self.text(500),
                          MAILBOX: self.text(FIRST_MAILBOX_SIZE), ".browser/settings": self.text(300)})
+        write_tree(top, {f"{MOVED_FOLDER}/{number}.mp4": self.random.randbytes(9000) for number in range(3)})
         (top / DATABASE).parent.mkdir(parents=True)
         git(top / REPOSITORY, "init", "--quiet", "--template=")
         self.import_photos(0)

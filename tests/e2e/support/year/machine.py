@@ -1,8 +1,10 @@
 """A home computer with the node of the guide to a home backup."""
+import contextlib
 import json
 import pathlib
+import socket
 import subprocess
-from collections.abc import Sequence
+from collections.abc import Iterator, Sequence
 
 from support.accounts.users import As
 from support.harness import DEADLINE, WEIR, Api, Process, check
@@ -27,10 +29,11 @@ class Machine:
         self.api = Api("")
         self.started_ms = 0
 
-    def run(self, *words: object, typed: str = "") -> Json:
+    def run(self, *words: object, typed: str = "", **variables: str) -> Json:
         """Returns the last line of a command that must succeed."""
         done = subprocess.run([*self.launcher, WEIR, *map(str, words), "--json"], input=typed, capture_output=True, text=True,
-                              env=home_in(self.home) | self.network.clock(), cwd=self.home, timeout=DEADLINE, check=False)
+                              env=home_in(self.home) | self.network.clock() | variables, cwd=self.home, timeout=DEADLINE,
+                              check=False)
         check(done.returncode == 0, f"weir {' '.join(map(str, words))} ended with {done.returncode}: {done.stdout[-1500:]}{done.stderr}")
         return json.loads(done.stdout.splitlines()[-1]) if done.stdout else {}
 
@@ -46,11 +49,25 @@ class Machine:
     def get(self, path: str) -> Json:
         return get_unchecked(self.api, f"/api/v1{path}")
 
-    def start(self) -> None:
+    def boot(self) -> None:
         self.started_ms = self.network.seconds() * 1000
         check(self.node.start(**self.network.clock()).wait_ready(), f"the node ended: {self.node.tail()}")
         self.api = As(Api(self.node.addresses["api"]), (self.node.folder / "admin-token").read_text().strip())
+
+    def start(self) -> None:
+        self.boot()
         self.await_idle()
+
+    @contextlib.contextmanager
+    def without_network(self) -> Iterator[None]:
+        """Starts and stops the node. Its endpoint is a port that takes no connections."""
+        with socket.socket() as closed:
+            closed.bind(("127.0.0.1", 0))
+            self.node.arguments += ["--chain", f"http://127.0.0.1:{closed.getsockname()[1]}/rpc/v1"]
+            self.boot()
+            del self.node.arguments[-2:]
+            yield
+            self.stop()
 
     def stop(self) -> None:
         check(self.node.stop() == 0, f"the node did not stop cleanly: {self.node.tail()}")

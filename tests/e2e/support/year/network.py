@@ -24,6 +24,7 @@ class Network:
         year = datetime.datetime.fromtimestamp(self.seconds(), datetime.UTC).year
         self.new_year = self.epoch_of(int(datetime.datetime(year + 1, 1, 1, tzinfo=datetime.UTC).timestamp()) * 1000)
         self.provider_down = ""
+        self.clock_error_s = 0  # of the machines that start
 
     def seconds(self) -> int:
         return self.genesis_time + self.head * EPOCH_SECONDS
@@ -39,7 +40,7 @@ class Network:
 
     def clock(self) -> dict[str, str]:
         """The environment that sets a starting node's clock to the chain's time, by cancelling the machine's own."""
-        return {"WEIR_DEVNET_CLOCK_ERROR": f"{self.seconds() - int(time.time())}s", "TZ": "UTC"}
+        return {"WEIR_DEVNET_CLOCK_ERROR": f"{self.seconds() + self.clock_error_s - int(time.time())}s", "TZ": "UTC"}
 
     def advance(self, epochs: int) -> None:
         self.head = self.control.post("/devnet/advance", {"epochs": epochs, "skip": True})["head"]
@@ -56,10 +57,13 @@ class Network:
     def live_sets(self) -> list[Json]:
         return [each for each in self.warm.sets() if not each["end"]]
 
+    def holder(self, number: int) -> str:
+        holders = sorted({each["provider"] for each in self.live_sets() if each["pieces"]})
+        return holders[number % len(holders)]
+
     def begin_outage(self, number: int) -> None:
         """Takes down a provider that has copies: it neither responds nor proves."""
-        holders = sorted({each["provider"] for each in self.live_sets() if each["pieces"]})
-        self.provider_down = holders[number % len(holders)]
+        self.provider_down = self.holder(number)
         self.warm.set(self.provider_down, offline="on", silent="on")
 
     def end_outage(self) -> None:

@@ -1,4 +1,4 @@
-"""The three planted troubles: how each begins, how loud it must be on each evening, and how the user fixes it."""
+"""The planted troubles: how each begins, how loud it must be on each evening, and how the user fixes it."""
 import dataclasses
 import enum
 import pathlib
@@ -6,6 +6,7 @@ import pathlib
 from support.model.timeline import DAY
 from support.values import Json
 from support.year.machine import Machine
+from support.year.plan import Plan
 
 USDFC = 10**18
 
@@ -55,9 +56,9 @@ class Trouble:
 
 
 class CollectionTrouble(Trouble):
-    def __init__(self, collection: str, days: range) -> None:
+    def __init__(self, plan: Plan, collection: str, days: range) -> None:
         super().__init__()
-        self.collection, self.days = collection, days
+        self.plan, self.collection, self.days = plan, collection, days
 
     def concerns(self, condition_or_alert: Json) -> bool:
         return self.collection in (condition_or_alert.get("collection"), condition_or_alert.get("name"))
@@ -69,14 +70,14 @@ class CollectionTrouble(Trouble):
 class UnreadableFolder(CollectionTrouble):
     name = "the unreadable folder"
 
-    def __init__(self, collection: str, days: range, folder: pathlib.Path) -> None:
-        super().__init__(collection, days)
+    def __init__(self, plan: Plan, folder: pathlib.Path) -> None:
+        super().__init__(plan, "home", plan.unreadable)
         self.folder = folder
 
     def expected(self, day: int) -> Expected:
         if day not in self.days:
             return Expected()
-        runs = day - self.days.start + 1
+        runs = self.plan.days_on(self.days.start, day)
         return Expected(Level.WARNING if runs >= 3 else Level.NONE, Level.SERIOUS, f"{runs} nightly runs have left it out")
 
     def before_start(self, day: int) -> None:
@@ -90,15 +91,15 @@ class UnreadableFolder(CollectionTrouble):
 class GoneSource(CollectionTrouble):
     name = "the source that is gone"
 
-    def __init__(self, collection: str, days: range, machine: Machine) -> None:
-        super().__init__(collection, days)
+    def __init__(self, plan: Plan, machine: Machine) -> None:
+        super().__init__(plan, "disk", plan.disk_gone)
         self.machine = machine
 
     def expected(self, day: int) -> Expected:
         """On the third evening, three days have passed since the last good run, but not since the first that failed."""
         if day not in self.days:
             return Expected()
-        runs = day - self.days.start + 1
+        runs = self.plan.days_on(self.days.start, day)
         return Expected(Level.WARNING if runs >= 4 else Level.NOTICE, Level.SERIOUS if runs >= 3 else Level.NOTICE,
                         f"{runs} nightly runs have missed it")
 
@@ -106,6 +107,118 @@ class GoneSource(CollectionTrouble):
         if day == self.days.stop:
             self.machine.run("queue", "rm", self.collection)
             self.fixed_on = day
+
+
+class WarningAtOnce(Trouble):
+    """It has one code, and warns from its first evening."""
+
+    code = ""
+
+    def __init__(self, days: range) -> None:
+        super().__init__()
+        self.days = days
+
+    def concerns(self, condition_or_alert: Json) -> bool:
+        return condition_or_alert["code"] == self.code
+
+    def is_present(self, day: int) -> bool:
+        return day in self.days
+
+    def expected(self, day: int) -> Expected:
+        return Expected(Level.WARNING, Level.WARNING) if day in self.days else Expected()
+
+    def before_start(self, day: int) -> None:
+        if day in (self.days.start, self.days.stop):
+            self.set(day == self.days.start)
+        if day == self.days.stop:
+            self.fixed_on = day
+
+    def set(self, is_present: bool) -> None:
+        raise NotImplementedError
+
+
+class MovedFolder(WarningAtOnce):
+    name, code = "the folder that has moved", "backup-covers-less"
+
+    def __init__(self, days: range, folder: pathlib.Path, new_place: pathlib.Path) -> None:
+        super().__init__(days)
+        self.folder, self.new_place = folder, new_place
+
+    def set(self, is_present: bool) -> None:
+        if is_present:
+            self.folder.rename(self.new_place)
+            self.folder.symlink_to(self.new_place)
+        else:
+            self.folder.unlink()
+            self.new_place.rename(self.folder)
+
+
+class WrongClock(WarningAtOnce):
+    name, code = "the wrong clock", "clock-wrong"
+
+    def __init__(self, days: range, machine: Machine) -> None:
+        super().__init__(days)
+        self.network = machine.network
+
+    def set(self, is_present: bool) -> None:
+        self.network.clock_error_s = 365 * 86_400 if is_present else 0
+
+
+class CannotStart(WarningAtOnce):
+    """There is no node to list a condition. The test runs the commands of its unit."""
+
+    name, code = "the node that cannot start", "node-cannot-start"
+    ERROR = 'upload-limt = "2MiB"\n'
+
+    def __init__(self, days: range, machine: Machine, runtime_folder: pathlib.Path) -> None:
+        super().__init__(days)
+        self.machine, self.config, self.runtime_folder = machine, machine.home / ".config/weir/config.toml", runtime_folder
+        runtime_folder.mkdir()
+        runtime_folder.chmod(0o777)
+
+    def expected(self, day: int) -> Expected:
+        return Expected()
+
+    def set(self, is_present: bool) -> None:
+        text = self.config.read_text()
+        self.config.write_text(text + self.ERROR if is_present else text.removesuffix(self.ERROR))
+
+    def run_hook(self, event: str) -> None:
+        self.machine.run("alert", "service", event, "--config", self.config, RUNTIME_DIRECTORY=str(self.runtime_folder),
+                         SERVICE_RESULT="exit-code", PATH="")
+
+    def after_runs(self, day: int) -> None:
+        if day == self.days.stop:
+            self.run_hook("started")
+
+
+class Stall(Trouble):
+    """A service does nothing, without an error. The user restarts the node without that on the day after the warning."""
+
+    name = "the stall"
+    WARNING_DAYS = 7
+
+    def __init__(self, first_day: int, machine: Machine) -> None:
+        super().__init__()
+        self.first_day, self.machine = first_day, machine
+        self.newest = self.idle_days = 0
+
+    def concerns(self, condition_or_alert: Json) -> bool:
+        return condition_or_alert["code"] == "backup-stale"
+
+    def is_present(self, day: int) -> bool:
+        return self.first_day <= day and (self.fixed_on is None or day <= self.fixed_on + 7)
+
+    def before_start(self, day: int) -> None:
+        self.machine.node.environment["WEIR_DEVNET_IDLE_SERVICE"] = "warm_uploads" if day >= self.first_day and not self.alerted else ""
+
+    def expected(self, day: int) -> Expected:
+        number = (self.machine.get("/collections/home/safe-run")["recoverable"] or {"number": 0})["number"]
+        self.newest, self.idle_days = max(self.newest, number), 0 if number > self.newest else self.idle_days + 1
+        if self.alerted and self.idle_days == 0 and self.fixed_on is None:
+            self.fixed_on = day
+        is_due = day >= self.first_day and self.idle_days >= self.WARNING_DAYS
+        return Expected(Level.WARNING, Level.WARNING, f"no run on {self.idle_days} days") if is_due else Expected()
 
 
 class LowFunds(Trouble):

@@ -42,6 +42,20 @@ function MuteButton({ c }: { c: Condition }) {
   return c.severity === 'notice' ? null : <Menu label={`Mute: ${titleOf(c)}`} text="Mute…" choices={choices} />
 }
 
+function AcknowledgeButton({ c }: { c: Condition }) {
+  if (c.code !== 'backup-covers-less' || at.value !== null) return null
+  const { subject, name } = c.causes[0]!
+  const acknowledge = async () => {
+    await send('POST', `/collections/${encodeURIComponent(subject)}/acknowledge`, {})
+    await loadSummary()
+  }
+  const choices = () => [{
+    name: 'Let the earlier files expire',
+    run: () => report(acknowledge(), `The warning has ended. The earlier files of ${name} now expire by its rule.`),
+  }]
+  return <Menu label={`Acknowledge: ${name}`} text="Acknowledge…" choices={choices} />
+}
+
 function ConditionItem({ c }: { c: Condition }) {
   const [causes, moreCauses] = useFolded(c.causes, maxCauses, 'causes')
   const [effects, moreEffects] = useFolded(c.effects, maxCauses, 'effects')
@@ -52,6 +66,7 @@ function ConditionItem({ c }: { c: Condition }) {
           <b title={c.id}>{c.severity !== 'notice' && `${capitalized(c.severity)}: `}{titleOf(c)}</b>{' '}
           {c.since > 0 && <span class="quiet">since <When ms={c.since} /></span>}
         </p>
+        <AcknowledgeButton c={c} />
         <MuteButton c={c} />
       </div>
       {c.muted && <p>{c.mutedUntil > 0 ? <>Muted until <When ms={c.mutedUntil} />.</> : 'Muted until it affects more.'}</p>}

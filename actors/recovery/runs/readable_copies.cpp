@@ -1,0 +1,56 @@
+#include "actors/recovery/runs/readable_copies.hpp"
+
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/verdict/copy_inspector.hpp"
+
+#include <algorithm>
+#include <set>
+
+namespace weir::recovery {
+
+bool is_readable_copy(const deal& d, copy_stage from, epoch read_due) {
+  constexpr auto tolerated = tolerated_by_verdict | doubt::shared_operator | doubt::unpaid | doubt::terminated;
+  const auto graded = grade(d, read_due);
+  return graded.has(doubt::terminated)
+             ? graded.counts(from, tolerated | doubt::written_off) && !graded.has(doubt::expired)
+             : graded.counts(from, tolerated);
+}
+
+result<copy_count> copy_counter::of_piece(const cid& id) {
+  if (const auto known = pieces_.find(id); known != pieces_.end())
+    return known->second;
+  WEIR_TRY(const auto deals, deals_of_piece(state_, id));
+  WEIR_TRY(const auto p, state_.find<piece>(id));
+  const auto why = p ? p->value.problem : problem{};
+  const auto state =
+      static_cast<std::uint8_t>(from_ == copy_stage::active ? deal_state::active : deal_state::activated);
+  copy_count found{.has_trouble = why.any() && why.code != errc::overloaded,
+                   .is_blocked =
+                       lacks_money(why) || why.code == errc::precondition || why.code == errc::needs_approval};
+  std::set<address> holders;
+  for (const auto& d : deals) {
+    if (is_readable_copy(d, from_, read_due_))
+      holders.insert(d.provider);
+    found.had_copy |= grade(d).stage >= from_ || std::ranges::count(d.life, state, &moment::state) > 0;
+    found.has_trouble |= !grade(d).counts(copy_stage::intended, tolerated_by_verdict);
+  }
+  found.readable = static_cast<std::uint32_t>(holders.size());
+  return pieces_[id] = found;
+}
+
+result<copy_count> copy_counter::of_content(const content_id& id) {
+  WEIR_TRY(const auto places, places_of(state_, id));
+  auto all = places.parts.empty() ? copy_count{} : copy_count{UINT32_MAX, true};
+  for (const auto& at : places.parts) {
+    WEIR_TRY(const auto part, of_piece(at.piece));
+    all = {std::min(all.readable, part.readable), all.had_copy && part.had_copy, all.has_trouble || part.has_trouble,
+           all.is_blocked || part.is_blocked};
+  }
+  WEIR_TRY(const auto old, places.old ? of_piece(places.old->piece) : result<copy_count>{copy_count{}});
+  all.had_copy |= old.had_copy;
+  return old.readable > all.readable ? old : all;
+}
+
+} // namespace weir::recovery
