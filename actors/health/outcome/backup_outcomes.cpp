@@ -36,6 +36,11 @@ std::uint32_t rhythm_days(const arrival_rhythm& rhythm, const queue::queue_job* 
   return std::max(days_of(rhythm.seconds), interval > 1 ? interval : 0);
 }
 
+/// With milliseconds, because the next run may begin in the same second.
+std::string exact_time_text(unix_ms time) {
+  return format_utc(time.value / 1000, "%FT%T.") + std::to_string(1000 + time.value % 1000).substr(1) + "Z";
+}
+
 std::string loss_text(const coverage_loss& loss) {
   std::vector<std::string> sentences;
   const auto add = [&sentences](const std::vector<std::string>& folders, const char* one, const char* many) {
@@ -118,9 +123,9 @@ private:
     WEIR_TRY(const auto spared, state_.find<sync_run>({collection_id{subject.subject}, ~loss.spared_run}));
     WEIR_TRY(auto made, owned_condition(state_, backup_covers_less, subject));
     made.problem = {errc::changed, loss_text(loss)};
-    if (spared) // the next second, because a time selects what was stored up to it
+    if (spared)
       made.problem.message += " The files as they were before are kept: `weir get " + subject.name + "@"
-                              + format_utc((spared->value.ended.value + 999) / 1000, "%FT%TZ") + " -o DIR`.";
+                              + exact_time_text(spared->value.ended) + " -o DIR`.";
     made.collection = made.name;
     made.count = 1;
     made.bytes = loss.run; // a further loss ends a mute

@@ -48,6 +48,10 @@ class Home(Laptop):
         self.start()
         self.pass_time(hours * HOUR)
 
+    def run_due_retries(self) -> None:
+        if "WEIR_DEVNET_IDLE_SERVICE" not in self.node.environment:
+            super().run_due_retries()
+
     def runs(self) -> Json:
         return self.get("/collections/docs/safe-run")
 

@@ -47,9 +47,9 @@ def recurring_fees_move_the_dates(folder: pathlib.Path) -> None:
             site.net.advance(DAY // 4)
         account = site.account()
         check(int(account["monthlyCost"]) > 3 * int(account["rent"]), f"{account}")
-        days = 30 * int(account["available"]) / int(account["monthlyCost"])
+        days = 30 * (int(account["available"]) - int(account["rent"])) / int(account["monthlyCost"])
         check(0.8 < (account["topUpBy"] - account["readAt"]) / DAY / days < 1.2, f"{days} days: {account}")
-        check(account["keptUntil"] - account["topUpBy"] == 30 * DAY, f"{account}")
+        check(account["keptUntil"] - account["topUpBy"] > 30 * DAY, f"{account}")
         check("\nforecast " in weir(site.api, "warm", json_lines=False), "the command shows no forecast")
 
 

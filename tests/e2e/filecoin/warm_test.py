@@ -36,7 +36,7 @@ def a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent(folder: pathli
         check("LAST PROOF" in weir(site.api, "status", photos["cid"], json_lines=False), "status shows no proof")
         account = site.account()
         check(abs(int(account["rent"]) - int(estimate["warm"]["rent"])) < int(account["rent"]) // 100, f"{account} {estimate}")
-        check(account["keptUntil"] - account["topUpBy"] == 30 * DAY and int(account["lockupAllowance"]) <= 10**19, f"{account}")
+        check(account["keptUntil"] - account["topUpBy"] == 60 * DAY and int(account["lockupAllowance"]) <= 10**19, f"{account}")
 
         weir(site.api, "offload", photos["cid"])
         eventually(lambda: not site.api.get("/api/v1/pieces")["items"][0]["local"], "the piece to be dropped")
@@ -117,7 +117,7 @@ def funds_that_run_out_are_reported_and_a_deposit_heals(folder: pathlib.Path) ->
         site.await_safe(spare)
         site.net.advance(site.account()["topUpBy"] - site.account()["readAt"] - 20 * DAY)
         site.until(lambda: "within 30 days" in site.account()["problem"]["message"], "the warning")
-        site.net.advance(21 * DAY)
+        site.net.advance(site.account()["keptUntil"] - site.account()["readAt"] - 29 * DAY)
         site.until(lambda: site.content(first)["verdict"] == "at-risk", "the unpaid copies")
         second = site.add("second")
         site.until(lambda: site.content(second)["problem"]["code"] == "insufficient-funds", "the refusal of new copies")

@@ -152,7 +152,7 @@ def warm_copies_are_at_risk_when_their_funds_run_out(folder: pathlib.Path) -> No
         account = site.account()
         genesis = api.get("/api/v1/node")["genesisTime"] * 1000
         check(content(api, stored["id"])["keptUntil"] == genesis + account["keptUntil"] * EPOCH_MS, f"{account}")
-        site.net.advance(account["topUpBy"] - account["readAt"] + 10)
+        site.net.advance(account["keptUntil"] - 30 * DAY - account["readAt"] + 10)
         watch.wait_for(risk("raised", "renewal"))
         shown = content(api, stored["id"])
         check(shown["verdict"] == "at-risk" and shown["problem"]["code"] == "insufficient-funds", f"{shown}")

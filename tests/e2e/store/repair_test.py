@@ -39,7 +39,7 @@ def unpaid_warm_data_is_fetched_back_and_stays(folder: pathlib.Path) -> None:
         site.await_safe(content)
         weir(site.api, "offload", content["id"])
         eventually(lambda: not has_local_piece(site.api), "the offload")
-        site.net.advance(site.account()["topUpBy"] - site.account()["readAt"])
+        site.net.advance(site.account()["keptUntil"] - 30 * DAY - site.account()["readAt"])
         site.until(lambda: has_local_piece(site.api), "the piece to be fetched back", 120)
         site.net.advance(10 * DAY)
         site.until(lambda: has_local_piece(site.api) and weir(site.api, "store", "held"), "the gate to hold the file")
@@ -71,7 +71,7 @@ def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> No
         site.until(lambda: site.api.get("/api/v1/datasets/survey")["verdict"] == "safe", "the copies")
         eventually(lambda: not site.api.get(f"/api/v1/pieces/{car}")["local"], "the removal of the CAR")
         (folder / "data/survey/a").unlink()
-        site.net.advance(site.account()["topUpBy"] - site.account()["readAt"])
+        site.net.advance(site.account()["keptUntil"] - 30 * DAY - site.account()["readAt"])
         site.until(lambda: site.api.get(f"/api/v1/pieces/{car}")["local"], "the CAR to be fetched back", DAY // 4)
 
 
