@@ -82,8 +82,10 @@ history_time condition_monitor::advance_time() {
   const auto elapsed_ms = std::max(uptime - std::exchange(counted_uptime_ms_, uptime),
                                    (epochs - std::exchange(counted_epochs_, epochs)) * epoch_seconds * 1000);
   state_.running.advance(elapsed_ms, evidence_of(node_->env.world).head);
-  for (const auto day : state_.days.advance(elapsed_ms, chain_or_wall_time()))
+  for (const auto day : state_.days.advance(elapsed_ms, chain_or_wall_time())) {
     arrivals_.count_day(day);
+    stored_reading_.mark_outdated();
+  }
   if (chain)
     state_.chain.follow(*chain, owner_.now());
   return {calendar_now(), state_.running.total_ms(), uptime};
@@ -105,8 +107,12 @@ void condition_monitor::on_transaction(const committed& t) {
     const auto state = fact_of(e, "state");
     const auto known = arrivals_.all().find(source_key(collection_source, e.subject));
     const bool is_backup = known != arrivals_.all().end() && known->second.outcome.is_followed;
-    return state == "failed" || !fact_of(e, "sparedRun").empty()
-           || (is_backup && (state == "complete" || state == "partial" || !fact_of(e, "recoverableRun").empty()));
+    const bool is_outcome =
+        !fact_of(e, "sparedRun").empty()
+        || (is_backup && (state == "complete" || state == "partial" || !fact_of(e, "recoverableRun").empty()));
+    if (is_outcome)
+      stored_reading_.mark_outdated();
+    return is_outcome || state == "failed";
   };
   if (!is_stopped_ && std::ranges::any_of(t.events, needs_review))
     read(local_operator, disk_test::none).then([](const result<condition_report>&) {});
@@ -159,6 +165,7 @@ task<condition_report> condition_monitor::read(caller who, disk_test test) {
   if (who.admin && test == disk_test::awaited) {
     WEIR_AWAIT_CHECK(disk_test_.refresh(pace() / 10));
   }
+  advance_time(); // a further day outdates the last reading
   WEIR_AWAIT_CHECK(stored_reading_.refresh({}));
   WEIR_AWAIT(auto cluster, survey_cluster(owner_));
   co_return make_report(who, std::move(cluster));

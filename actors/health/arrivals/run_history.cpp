@@ -3,6 +3,7 @@
 #include "actors/collections/sync_runs.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace weir::health {
 
@@ -103,15 +104,22 @@ void count_empty_runs(const std::vector<stored<sync_run>>& runs, bool has_older_
 
 result<job_history> read_job_history(const records::reader& state, const queue::queue_job& job) {
   job_history history{.last_success = job.due};
+  // A retry that waited while the machine was off stands in for the scheduled run of that night.
+  constexpr std::int64_t min_night_ms = std::int64_t{12} * 3'600'000;
+  unix_ms next_retry{}; // the start of the following run, if that was a retry which left paths out
   bool has_succeeded = false;
   const auto take = [&](const stored<queue::queue_run>& row) {
     const auto& run = row.value;
+    history.partial_runs += std::exchange(next_retry, {}).value - run.finished.value >= min_night_ms ? 1 : 0;
     const bool is_success = run.state == "done" || run.left_out > 0;
     if (!has_succeeded)
       history.last_success = is_success ? run.finished : run.started;
     if (run.left_out > 0) {
       history.partial_reason = has_succeeded ? history.partial_reason : run.reason;
-      history.partial_runs += run.trigger == "retry" || run.trigger == "source" ? 0 : 1;
+      if (run.trigger == "retry" || run.trigger == "source")
+        next_retry = run.started;
+      else
+        ++history.partial_runs;
     } else if (run.state == "failed" && !has_succeeded && !queue::was_interrupted_while_advancing(run)) {
       auto& failed = history.failed;
       if (failed.count++ == 0)

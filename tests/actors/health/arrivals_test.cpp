@@ -203,6 +203,15 @@ TEST_F(arriving_data, a_job_that_leaves_a_path_out_neither_fails_nor_is_overdue)
   }
 }
 
+TEST_F(arriving_data, a_retry_after_a_night_off_counts_as_a_run) {
+  for (const char* trigger : {"schedule", "retry", "retry"}) {
+    add_job_run(trigger, {errc::forbidden, false, 1});
+    add_partial_sync(".locked");
+    EXPECT_EQ(found(), today < 2 ? "" : "paths-left-out:photos warning;");
+    ++today;
+  }
+}
+
 TEST_F(arriving_data, an_interrupted_first_upload_does_not_fail_while_it_stores_files) {
   for (int night = 0; night < 5; ++night) {
     write();

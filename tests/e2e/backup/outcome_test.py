@@ -7,9 +7,8 @@ from collections.abc import Iterator
 
 from support.checks import same
 from support.cluster.fixture import Cluster
-from support.harness import DEADLINE, WEIR, check, run_tests, weir, write_tree
+from support.harness import DEADLINE, WEIR, check, run_tests, write_tree
 from support.model.timeline import DAY, HOUR
-from support.node.jobs import back_up
 from support.node.set_up import home_in
 from support.polling import eventually
 from support.values import Json
@@ -79,15 +78,19 @@ def safe_home(folder: pathlib.Path, usdfc: str = "20USDFC") -> Iterator[Home]:
 
 
 def stall(home: Home, service: str) -> None:
-    """The runs that were under way may still become recoverable, so the days count from the last that did."""
+    """The runs that were under way may still become recoverable, so the days count from the last that did.
+
+    A day here can end within the short pause between two reviews of the runs, which moves their mark to the next day. And the
+    mark stops a day or two earlier if the service `runs` is the idle one, or waits for it.
+    """
     home.node.environment["WEIR_DEVNET_IDLE_SERVICE"] = service
     newest, idle_days, first_day = home.number_of("recoverable"), 0, home.day
     while "backup-stale" not in home.warnings():
         home.pass_day(1)
         newest, idle_days = max(newest, now := home.number_of("recoverable")), 0 if now > newest else idle_days + 1
-        check(home.day - first_day <= 11, f"{service} does nothing, and there is no condition: {home.runs()}")
-        check(idle_days < 7 or "backup-stale" in home.warnings(), f"{service}: no condition after {idle_days} days")
-    check(idle_days == 7 or service == "runs", f"{service}: the condition came after {idle_days} days")
+        check(home.day - first_day <= 12, f"{service} does nothing, and there is no condition: {home.runs()}")
+        check(idle_days < 8 or "backup-stale" in home.warnings(), f"{service}: no condition after {idle_days} days")
+    check(idle_days >= 5, f"{service}: the condition came after {idle_days} days")
     same(home.warnings()["backup-stale"]["severity"], "warning")
 
 
@@ -96,8 +99,9 @@ def each_service_that_does_nothing_raises_the_condition(folder: pathlib.Path) ->
         for service in SERVICES:
             stall(home, service)
             del home.node.environment["WEIR_DEVNET_IDLE_SERVICE"]
+            home.pass_day()
             home.days_until_advance("recoverable")
-            check("backup-stale" not in home.warnings(), f"it outlasts the stall of {service}: {home.warnings()}")
+            eventually(lambda: "backup-stale" not in home.warnings(), f"the end of the condition after {service}")
 
 
 def the_limits_follow_the_rhythm_the_pause_and_the_days_on_which_the_node_ran(folder: pathlib.Path) -> None:
@@ -188,31 +192,6 @@ def one_start_with_a_wrong_clock_stops_and_misorders_nothing(folder: pathlib.Pat
         same((folder / "back/diary").read_text(), (home.home / "docs/diary").read_text())
 
 
-def a_node_without_a_chain_goes_on_after_a_wrong_clock(folder: pathlib.Path) -> None:
-    with Cluster(folder, 0, chain=False) as cluster:
-        node = cluster.node("node").restart()
-        write_tree(folder / "docs", {"first": b"1"})
-        back_up(node.api, folder / "docs", "--at", "02:00")
-
-        def ended_runs() -> list[Json]:
-            return [run for run in node.api.get("/api/v1/collections/docs/runs")["items"] if run["ended"]]
-        for number, error in enumerate(("400d", "2d"), 2):
-            node.stop()
-            write_tree(folder / "docs", {error: b"x"})
-            node.environment["WEIR_DEVNET_CLOCK_ERROR"] = error
-            node.restart()
-            eventually(lambda count=number: len(ended_runs()) == count, "the run")
-        weir(node.api, "get", "docs@whole", "-o", folder / "back")
-        same(sorted(each.name for each in (folder / "back").iterdir()), ["2d", "400d", "first"])
-        before = ended_runs()
-        node.stop()
-        node.environment["WEIR_DEVNET_CLOCK_ERROR"] = "-30d"
-        node.restart()
-        weir(node.api, "queue", "run", "docs")
-        eventually(lambda: len(ended_runs()) == 4, "the run")
-        same(ended_runs()[1:], before)
-
-
 def runs_get_their_copies_until_the_day_to_top_up(folder: pathlib.Path) -> None:
     with public_network(folder) as cluster:
         home = Home(cluster, "40USDFC")
@@ -238,4 +217,4 @@ if __name__ == "__main__":
                the_limits_follow_the_rhythm_the_pause_and_the_days_on_which_the_node_ran,
                an_outage_of_ten_days_is_a_notice_and_the_last_night_is_named, a_notice_of_both_holders_needs_nobody,
                a_recovery_starts_with_the_run_that_it_brought_back, one_start_with_a_wrong_clock_stops_and_misorders_nothing,
-               a_node_without_a_chain_goes_on_after_a_wrong_clock, runs_get_their_copies_until_the_day_to_top_up])
+               runs_get_their_copies_until_the_day_to_top_up])

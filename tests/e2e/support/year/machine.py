@@ -78,7 +78,7 @@ class Machine:
         eventually(lambda: are_idle() and (self.get("/node")["epoch"] or 0) >= self.network.head and are_idle(), "the node to catch up")
 
     def backups(self) -> dict[str, Json]:
-        return {job["name"]: job for job in self.get("/queue/jobs")["items"] if job["kind"] == "folder"}
+        return {job["name"]: job for job in self.get("/queue/jobs")["items"] if job["kind"] == "folder" and not job["paused"]}
 
     def await_runs(self) -> dict[str, Json]:
         """Waits until no backup runs, or was due at the node's start. Returns the last run of each."""

@@ -185,7 +185,7 @@ class CannotStart(WarningAtOnce):
 
     def run_hook(self, event: str) -> None:
         self.machine.run("alert", "service", event, "--config", self.config, RUNTIME_DIRECTORY=str(self.runtime_folder),
-                         SERVICE_RESULT="exit-code", PATH="")
+                         SERVICE_RESULT="exit-code", DBUS_SESSION_BUS_ADDRESS="disabled:")
 
     def after_runs(self, day: int) -> None:
         if day == self.days.stop:
