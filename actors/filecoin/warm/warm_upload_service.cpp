@@ -415,9 +415,9 @@ private:
                           || why.code == errc::insufficient_funds
                           || (is_silence && is_too_large_to_upload(copies[0].warm.size, env().link->rate()))
                           || (account && account->value.is_in_debt(current_epoch()));
-    problem ending{is_local ? errc::cancelled : why.code, why.message};
     if (!is_local)
-      ending.message = "Provider " + filecoin::to_text(copies[0].provider) + " did not add the piece. " + why.message;
+      why.message = "Provider " + filecoin::to_text(copies[0].provider) + " did not add the piece. " + why.message;
+    problem ending{is_local ? errc::cancelled : why.code, why.message};
     for (const auto& copy : copies) {
       const bool was_taken = copy.state == deal_state::proposed; // a repetition is refused while the first is under way
       if (!was_taken && !is_lasting)

@@ -122,7 +122,7 @@ TEST_F(backup_outcome, a_pause_is_a_warning_also_when_it_has_just_ended) {
 
 TEST_F(backup_outcome, a_first_run_is_exempt_while_it_advances) {
   for (int week = 0; week < 4; ++week) {
-    put(collection_entry{home.id, std::to_string(week)});
+    commit(std::move(transaction_builder{}.create(collection_entry{home.id, std::to_string(week)})));
     found();
     EXPECT_EQ(after_days(6), "");
   }

@@ -2,6 +2,7 @@
 """Can last night be recovered? The marks, the headline and the condition on the outcome, on the node of `weir init`."""
 import contextlib
 import pathlib
+import re
 import subprocess
 from collections.abc import Iterator
 
@@ -13,7 +14,7 @@ from support.node.set_up import home_in
 from support.polling import eventually
 from support.values import Json
 from support.warm.days import public_network
-from support.warm.public_network import Laptop
+from support.warm.public_network import Laptop, laptop_with_safe_file
 from support.year.machine import Machine
 
 # In the order in which a night's change passes through them
@@ -80,8 +81,7 @@ def safe_home(folder: pathlib.Path, usdfc: str = "20USDFC") -> Iterator[Home]:
 def stall(home: Home, service: str) -> None:
     """The runs that were under way may still become recoverable, so the days count from the last that did.
 
-    A day here can end within the short pause between two reviews of the runs, which moves their mark to the next day. And the
-    mark stops a day or two earlier if the service `runs` is the idle one, or waits for it.
+    A day here can end within the short pause between two reviews of the runs, which moves their mark to the next day.
     """
     home.node.environment["WEIR_DEVNET_IDLE_SERVICE"] = service
     newest, idle_days, first_day = home.number_of("recoverable"), 0, home.day
@@ -90,7 +90,7 @@ def stall(home: Home, service: str) -> None:
         newest, idle_days = max(newest, now := home.number_of("recoverable")), 0 if now > newest else idle_days + 1
         check(home.day - first_day <= 12, f"{service} does nothing, and there is no condition: {home.runs()}")
         check(idle_days < 8 or "backup-stale" in home.warnings(), f"{service}: no condition after {idle_days} days")
-    check(idle_days >= 5, f"{service}: the condition came after {idle_days} days")
+    check(home.day - first_day >= 7, f"{service}: the condition came after {home.day - first_day} days")
     same(home.warnings()["backup-stale"]["severity"], "warning")
 
 
@@ -174,6 +174,43 @@ def a_recovery_starts_with_the_run_that_it_brought_back(folder: pathlib.Path) ->
         check(runs["recoverable"]["number"] == newest and runs["safe"], f"run {safe} was safe: {runs}")
 
 
+def a_recovered_node_replaces_its_holders_without_an_alarm(folder: pathlib.Path) -> None:
+    with safe_home(folder) as home:
+        home.stop()
+        for holder in (old := home.holders()):
+            home.net.set(holder, terminate="all")
+        (folder / "second").mkdir()
+        second = Machine(folder / "second", home.network)
+        home.cluster.others.append(second.node)
+        second.recover(home.words)
+        second.start()
+        second.run("resume")
+        for hour in range(0, 48, 2):
+            second.run_until(home.network.head + 2 * HOUR)
+            loud = [each for each in second.get("/conditions")["items"] if each["severity"] != "notice"]
+            check(not loud and "No run is safe" not in headline_of(second), f"hour {hour}: {headline_of(second)} {loud}")
+        check(second.get("/collections/docs")["verdict"] == "safe" and set(home.holders()) - set(old), headline_of(second))
+
+
+def a_stuck_endpoint_is_named_as_the_cause(folder: pathlib.Path) -> None:
+    with laptop_with_safe_file(folder) as laptop:
+        laptop.set_backend(stuck=True)
+        laptop.store()
+        stalled = laptop.until(lambda: laptop.warnings().get("data-stalled"), "the condition", 4 * DAY, 4 * HOUR)
+        check(stalled["causedBy"] or "The likely cause: " in stalled["problem"]["message"], f"{laptop.get('/conditions')}")
+
+
+def a_provider_that_refuses_or_has_left_is_named(folder: pathlib.Path) -> None:
+    with laptop_with_safe_file(folder) as laptop:
+        refusing, leaving = laptop.holders()
+        laptop.net.set(refusing, refuse_additions="on")
+        laptop.store()
+        laptop.until(lambda: re.search(r"Provider .410f\w+ did not add the piece", laptop.node.tail()), "the refusal", 4 * HOUR, HOUR // 4)
+        laptop.net.set(leaving, unlisted="on")
+        laptop.until(lambda: any(each["problem"] and each["problem"]["code"] == "not-found" for each in laptop.get("/providers")["items"]),
+                     "the provider that has left", DAY)
+
+
 def one_start_with_a_wrong_clock_stops_and_misorders_nothing(folder: pathlib.Path) -> None:
     with safe_home(folder) as home:
         write_tree(home.home / "docs", {"new": b"of the wrong day"})
@@ -217,4 +254,5 @@ if __name__ == "__main__":
                the_limits_follow_the_rhythm_the_pause_and_the_days_on_which_the_node_ran,
                an_outage_of_ten_days_is_a_notice_and_the_last_night_is_named, a_notice_of_both_holders_needs_nobody,
                a_recovery_starts_with_the_run_that_it_brought_back, one_start_with_a_wrong_clock_stops_and_misorders_nothing,
-               runs_get_their_copies_until_the_day_to_top_up])
+               a_recovered_node_replaces_its_holders_without_an_alarm, a_stuck_endpoint_is_named_as_the_cause,
+               a_provider_that_refuses_or_has_left_is_named, runs_get_their_copies_until_the_day_to_top_up])

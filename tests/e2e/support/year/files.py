@@ -47,6 +47,8 @@ class HomeFiles:
         write_tree(top, {"Documents/letter.txt": self.text(2000), f"{REPOSITORY}/README": self.text(500),
                          MAILBOX: self.text(FIRST_MAILBOX_SIZE), ".browser/settings": self.text(300)})
         write_tree(top, {f"{MOVED_FOLDER}/{number}.mp4": self.random.randbytes(9000) for number in range(3)})
+        # As in a real home, most files never change. Otherwise `git gc` would delete more than half of them.
+        write_tree(top, {f"Documents/archive/{number}.txt": f"Letter {number}".encode() for number in range(150)})
         (top / DATABASE).parent.mkdir(parents=True)
         git(top / REPOSITORY, "init", "--quiet", "--template=")
         self.import_photos(0)
