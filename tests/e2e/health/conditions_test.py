@@ -89,7 +89,7 @@ def the_only_copy_is_slashed(rig: Rig) -> Steps:
     check("film: " in screen and f"weir explain {content['id']}" in screen, screen)
     same(rig.conditions()["data-lost"]["owner"], "local")
     rig.pass_days(2)
-    same([each["name"] for each in rig.api.get("/api/v1/debug/services")["items"] if each["failing"]], [])
+    same([each["name"] for each in rig.api.get("/api/v1/debug/services")["services"] if each["failing"]], [])
     rig.weir("rm", content["id"])
 
 
@@ -211,6 +211,8 @@ def a_tenant_without_repair_loses_a_copy(rig: Rig) -> Steps:
 def the_chain_has_not_answered_on_two_days(rig: Rig) -> Steps:
     rig.start().environment["WEIR_DEVNET_CLOCK_OFFSET"] = "2d"
     eventually(lambda: rig.api.get("/api/v1/summary")["asOf"], "a head")
+    rig.conditions()  # this review sees the head
+    rig.node.stop()
     rig.cluster.devnet.stop()
     rig.restart()
     content = rig.api.upload("ledger", {"": b"ledger"})
@@ -238,6 +240,8 @@ def the_second_day_without_the_chain(rig: Rig) -> Steps:
     rig.start()
     rig.add_safe("film")
     devnet, port = rig.cluster.devnet, rig.cluster.control.base.rsplit(":", 1)[1]
+    rig.conditions()  # this review sees the head
+    rig.node.stop()
     devnet.stop()
     for offset, severity in (("3d", "notice"), ("4d", "serious")):
         rig.node.environment["WEIR_DEVNET_CLOCK_OFFSET"] = offset
