@@ -95,8 +95,7 @@ constexpr std::array kinds{
     event_info{message_replaced, "message.replaced", "A stuck chain message was signed again with a higher fee."},
     event_info{collection_created, "collection.created", "A collection was created."},
     event_info{collection_changed, "collection.changed",
-               "A collection was renamed, described or committed, or a run of a sync began, ended, became recoverable "
-               "or safe, or covers less."},
+               "A collection was renamed, described or committed, or a run began, ended or changed its marks."},
     event_info{collection_removed, "collection.removed", "A collection was removed."},
     event_info{entry_stored, "entry.stored", "A content was put at a path of a collection."},
     event_info{entry_removed, "entry.removed", "A path was removed from a collection."},

@@ -1,7 +1,6 @@
 #include "node/cli/watchers/time_marks.hpp"
 
 #include "adapters/json/build.hpp"
-#include "node/cli/commands/api_command.hpp"
 #include "node/support/wall_clock.hpp"
 #include "storage/support/file.hpp"
 
@@ -40,7 +39,7 @@ void time_marks::clear(std::initializer_list<const char*> names) {
 void time_marks::save() const {
   auto all = json::object();
   for (const auto& [name, time] : marks_)
-    member_at(all, name) = json::scalar(time.value);
+    all.members.emplace_back(name, json::scalar(time.value));
   if (!file_.empty())
     std::ignore = write_file_durably(file_, as_bytes(all.dump()), 0600);
 }

@@ -2,7 +2,7 @@
 """The ordinary year of a home backup: every alert needs a person, none is missing, and a recent run is recoverable.
 
 The user follows docs/home-backup.md, with the real proving period and today's fees. Her laptop is on for five hours on weekdays,
-so each start makes up the run of 02:00. support/year/plan.py has the missed days, the providers' faults, the drills and the planted troubles.
+so each start makes up the run of 02:00. support/year/plan.py has the missed days, the providers' faults, the drills and the troubles.
 
 It runs eight weeks, or with WEIR_YEAR=full the year. WEIR_YEAR_DAYS ends either early, and WEIR_YEAR_SEED chooses the seed.
 TMPDIR must not be a tmpfs, where the mapped writes of SQLite leave the times of its file unchanged.

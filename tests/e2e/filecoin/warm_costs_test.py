@@ -32,7 +32,8 @@ def the_estimate_is_the_deposit_that_a_first_copy_needs(folder: pathlib.Path) ->
 
 
 def a_refill_that_is_not_covered_is_reported_while_copies_go_on(folder: pathlib.Path) -> None:
-    with warm_site(folder, "0.335USDFC") as site:
+    with warm_site(folder, "0.305USDFC") as site:
+        site.net.upgrade(setPrice="0.012USDFC")  # so low that the free funds last for months
         landed(site, site.add("first"))
         check("next refill" in site.account()["problem"]["message"], f"{site.account()}")
         landed(site, site.add("second"))
