@@ -98,7 +98,8 @@ summary_view tally::summary(const caller& who, const chain_evidence& chain) cons
 
 bool tally::has_unsound_copies() const {
   const auto at_risk = static_cast<std::size_t>(content_health::under_replicated);
-  return visible_total(health_, local_operator).at(at_risk).count > 0 || risks_.pieces_with(risk_cause::retrieval) > 0;
+  return visible_total(health_, local_operator).at(at_risk).count > 0 || risks_.pieces_with(risk_cause::retrieval) > 0
+         || risks_.pieces_with(risk_cause::renewal) > 0;
 }
 
 flow_view tally::recent_flow(const caller& who, unix_ms now, std::int64_t window) const {
