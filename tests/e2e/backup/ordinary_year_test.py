@@ -139,6 +139,7 @@ class Year:
         self.machine.stop()
 
     def drill(self, day: int) -> None:
+        self.network.advance(HOUR)  # the laptop's last messages land, so that any later one is the drill's
         try:
             check(self.recoverable_day, "no run is recoverable")
             restored = run_drill(self.folder / f"drill-{day}", self.network, self.words, self.snapshots, self.recoverable_day)

@@ -44,6 +44,6 @@ SHORT = Plan(length=54, deposit="15USDFC", drills=[37], holidays=[days(10, 1)], 
 YEAR = Plan(length=365, deposit="11USDFC", drills=[26 + 28 * month for month in range(13)],
             holidays=[days(113, 19), days(358, 3), *(days(10 + 29 * number, 1) for number in range(8))],
             offline=[8 + 35 * number for number in range(10) if number != 3], unplugged=[days(2 + 21 * n, 1 + n % 2) for n in range(12)],
-            outages=[days(16, 2), days(44, 2), days(157, 10), days(212, 2), days(268, 2)], wrong_bytes=days(232, 12), notice=58,
+            outages=[days(16, 2), days(44, 2), days(157, 10), days(212, 2), days(268, 2)], wrong_bytes=days(99, 12), notice=58,
             unreadable=days(85, 8), moved=days(143, 6), cannot_start=days(177, 1), wrong_clock=days(199, 1), disk_gone=days(281, 8),
             stall=309, withdrawal=None)
