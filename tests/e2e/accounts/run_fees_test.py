@@ -5,7 +5,6 @@ import pathlib
 from collections.abc import Iterator
 
 from support.accounts.users import As, create
-from support.checks import same
 from support.harness import check, run_tests, weir, write_tree
 from support.model.timeline import DAY, HOUR
 from support.node.faults import run_weir
@@ -69,7 +68,8 @@ def eight_laptops_share_one_piece_a_day(folder: pathlib.Path) -> None:
                 o.settle()
             counts.append(o.additions())
         print(f"additions to each copy at the end of each day: {counts}")
-        same(counts[-1] - counts[0], days)
+        # A piece is due at each midnight, the first one included. It may go just before or just after the count.
+        check(all(count - day in (1, 2) for day, count in enumerate(counts)), f"{counts}")
         eventually(lambda: o.advance(6 * HOUR) or o.settle() or {safe_run(user) for user in users} == {1 + days}, "the last runs")
 
 
