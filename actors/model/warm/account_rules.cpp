@@ -18,6 +18,15 @@ token_amount left_of(const token_amount& allowed, const token_amount& used) {
   return std::max(allowed - used, token_amount{});
 }
 
+constexpr const char* early_warning_text = "The funds of warm storage for new data run out within 30 days.";
+
+/// The forecast moves back and forth, as after each weekend of a laptop. That alone does not end the warning.
+bool is_warning_kept(const account_record& before, const account_record& after, const token_amount& coming_deposit) {
+  constexpr epoch_delta margin = 14 * epochs_per_day;
+  return before.problem.message == early_warning_text && after.funds <= before.funds && coming_deposit.zero()
+         && after.costs.runs_out_at != no_epoch && after.costs.runs_out_at - after.read_at <= funds_warning + margin;
+}
+
 /// The text stays the same while the situation does, because each new text raises an alert.
 result<problem> account_problem(const records::reader& state, const account_record& account,
                                 const token_amount& coming_deposit) {
@@ -34,7 +43,7 @@ result<problem> account_problem(const records::reader& state, const account_reco
         "The prices of warm storage have risen, and the free funds do not cover that. Additions and removals wait."};
   if (const auto left = costs.runs_out_at - account.read_at; costs.runs_out_at != no_epoch && left <= funds_warning) {
     const auto* const text =
-        left >= funds_alarm   ? "The funds of warm storage for new data run out within 30 days."
+        left >= funds_alarm   ? early_warning_text
         : account.rent.zero() ? "The funds of warm storage do not cover the first copies."
         : left > 0            ? "The funds of warm storage for new data run out within 14 days."
                               : "The funds of warm storage for new data have run out. The rest is kept for the rent.";
@@ -142,6 +151,8 @@ result<funds_snapshot> assess_account(const records::reader& state, const accoun
     WEIR_TRY(after.costs.message_gas, gas_of_last_message(state, after.payer));
   }
   WEIR_TRY(after.problem, account_problem(state, after, reading.inputs.coming_deposit));
+  if (after.problem.code != errc::insufficient_funds && is_warning_kept(before, after, reading.inputs.coming_deposit))
+    after.problem = before.problem;
   return funds;
 }
 

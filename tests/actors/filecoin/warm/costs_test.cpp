@@ -158,6 +158,17 @@ TEST_F(warm_costs, a_sudden_rise_shows_within_three_days) {
   EXPECT_EQ(forecast(), usdfc("0.576"));
 }
 
+TEST_F(warm_costs, only_a_deposit_or_a_much_later_date_ends_the_warning) {
+  const auto warns_with = [this](const std::string& amount) { return with_free(amount).account.problem.any(); };
+  reading.prices.reserve = usdfc("0.01"); // so that the next refill is covered
+  EXPECT_FALSE(warns_with("0.052"));      // 35 days, and the month that new data must leave
+  save(with_free("0.047").account);
+  EXPECT_TRUE(warns_with("0.052"));
+  EXPECT_FALSE(warns_with("0.064"));
+  reading.seen.funds = reading.seen.funds + usdfc("0.005");
+  EXPECT_FALSE(warns_with("0.052"));
+}
+
 TEST_F(warm_costs, the_funds_end_with_the_first_refill_that_they_do_not_cover) {
   repeat(addition, 48, hour);
   const auto account = with_free("0.35").account;
