@@ -38,7 +38,7 @@ public:
     status outcome;
     WEIR_CHECK(state_.each<entry_version>(
         [&](const stored<entry_version>& row) { return (outcome = add(row.value)).ok(); }, all));
-    WEIR_CHECK(outcome);
+    WEIR_CHECK(std::move(outcome));
     run_comparison found{base_.number};
     std::uint64_t replaced = 0;
     for (const auto& [folder, own] : replaced_)

@@ -88,8 +88,8 @@ result<run_marks> marks_of(const records::reader& state, const collection_id& id
 result<std::vector<unix_ms>> spared_run_ends(const records::reader& state, const collection_id& id);
 
 /// Marks the runs that have left one of these versions, for the transaction in which a rule removes them.
-result<transaction_builder> mark_thinned_runs(const records::reader& state, const collection_id& id,
-                                              const std::vector<entry_version>& removed);
+result<records::transaction_builder> mark_thinned_runs(const records::reader& state, const collection_id& id,
+                                                       const std::vector<entry_version>& removed);
 status remove_runs(const records::reader& state, const collection_id& id, records::transaction_builder& t);
 
 } // namespace weir::collections

@@ -126,7 +126,7 @@ result<outage_survey> survey_outages(const records::reader& state) {
       outcome = add_piece(state, p, survey);
     return outcome.ok();
   }));
-  WEIR_CHECK(outcome);
+  WEIR_CHECK(std::move(outcome));
   return survey;
 }
 
