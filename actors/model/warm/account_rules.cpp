@@ -23,7 +23,7 @@ constexpr const char* early_warning_text = "The funds of warm storage for new da
 /// The forecast moves back and forth, as after each weekend of a laptop. That alone does not end the warning.
 bool is_warning_kept(const account_record& before, const account_record& after, const token_amount& coming_deposit) {
   constexpr epoch_delta margin = 14 * epochs_per_day;
-  return before.problem.message == early_warning_text && after.funds <= before.funds && coming_deposit.zero()
+  return before.problem.code == errc::insufficient_funds && after.funds <= before.funds && coming_deposit.zero()
          && after.costs.runs_out_at != no_epoch && after.costs.runs_out_at - after.read_at <= funds_warning + margin;
 }
 
@@ -152,7 +152,7 @@ result<funds_snapshot> assess_account(const records::reader& state, const accoun
   }
   WEIR_TRY(after.problem, account_problem(state, after, reading.inputs.coming_deposit));
   if (after.problem.code != errc::insufficient_funds && is_warning_kept(before, after, reading.inputs.coming_deposit))
-    after.problem = before.problem;
+    after.problem = {errc::insufficient_funds, early_warning_text};
   return funds;
 }
 
