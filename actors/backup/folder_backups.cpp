@@ -92,17 +92,6 @@ status add_collection(records::transaction_batch& batch, const request_context& 
   return batch.add(collections::change_policy(batch, c.who, target, versioned, !known));
 }
 
-/// Makes a pattern that names a path below the folder `from` name the same path below `to`.
-std::string moved_pattern(const std::string& pattern, const std::string& from, const std::string& to) {
-  namespace fs = std::filesystem;
-  const auto start = saved_mark_size(pattern);
-  const bool is_of_borg = start > 0 && pattern[start - 1] == ':'; // it may leave out the first slash
-  const auto path =
-      (fs::path{is_of_borg ? "/" : ""} / expand_pattern(pattern).substr(start)).lexically_normal().string();
-  const auto top = (fs::path{from} / "").lexically_normal().string();
-  return path.starts_with(top) ? pattern.substr(0, start) + (fs::path{to} / path.substr(top.size())).string() : pattern;
-}
-
 /// The job as the request leaves it.
 result<queue_job> changed_backup(const records::reader& state, queue_job job, const put_backup_request& q,
                                  const std::string& member) {
@@ -180,7 +169,7 @@ result<backup_preview> preview_backup(const records::reader& state, const put_ba
   ignore_rules scratch;
   WEIR_CHECK(add_saved_patterns(scratch, s.exclude, s.source));
   for (const auto& pattern : q.exclude ? before.settings.exclude : std::vector<std::string>{})
-    if (std::ranges::count(s.exclude, backup_rules::moved_pattern(pattern, before.settings.source, s.source)) == 0
+    if (std::ranges::count(s.exclude, moved_pattern(pattern, before.settings.source, s.source)) == 0
         && std::ranges::count(s.exclude, pattern) == 0)
       found.dropped.push_back(pattern);
   WEIR_TRY(found.missing, backup_rules::check_first_deletions(state, q, before, found.job));

@@ -248,7 +248,9 @@ result<std::vector<catalog_car>> review_earlier_cars(const task_environment& env
   if (!no_store || std::ranges::none_of(cars, &catalog_car::lost))
     return cars;
   // Without stored CARs, the source is the copy for as long as it is unchanged.
-  WEIR_TRY(auto walk, scanner::open(source, {}, cars));
+  auto whole_source = source;
+  whole_source.is_excluded = nullptr;
+  WEIR_TRY(auto walk, scanner::open(whole_source, {}, cars));
   WEIR_TRY(const auto outdated, walk.outdated_cars(check));
   for (std::size_t i = 0; i < cars.size(); ++i)
     cars[i].lost = cars[i].lost && outdated.contains(i);

@@ -81,7 +81,9 @@ result<dataset> visible_dataset(const caller& who, const records::reader& state,
 void new_dataset_request::describe(schema::builder& f) {
   f("name", wanted.name, "A unique name.").required();
   f("path", wanted.path, "A folder under a --reference-root of the node, or s3://BUCKET/PREFIX.").required();
-  f("dealSize", wanted.deal_size, "The largest piece, a power of two. The default is `pieceSize`, or 32GiB.")
+  f("dealSize", wanted.deal_size,
+    "The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In warm storage after `weir init`, it is "
+    "the largest that the providers take.")
       .in(schema::unit::bytes);
   f("minSize", wanted.min_size, "A CAR is closed at this size. The default is 60 % of the deal size.")
       .in(schema::unit::bytes);
@@ -97,6 +99,10 @@ void new_dataset_request::describe(schema::builder& f) {
     "Whether providers and exports get only ciphertext. The default is the node's setting, unless the data set is "
     "public.");
   f("owner", wanted.owner, "The user who gets the data set. The default is the caller.");
+  f("storage", options.storage, "The kind of its copies. The default is the node's setting.").since(9);
+  f("exclude", options.exclude, "Leave out the paths that match these patterns, also in rescans.").since(9);
+  f("ignoreCtime", options.ignores_ctime, "Let rescans take a file with the same size and mtime as unchanged.")
+      .since(9);
 }
 
 } // namespace weir::datasets

@@ -64,6 +64,8 @@ struct rescan_dataset_request : dataset_request {
   bool forget_lost = false;
   bool drops_vanished = false, allow_empty = false;
   std::uint64_t max_wait = 0; ///< the seconds for which small changes are collected; only a job sets it
+  std::optional<std::vector<std::string>> exclude;
+  std::optional<bool> deletes_excluded, ignores_ctime;
   void describe(schema::builder& f) {
     dataset_request::describe(f);
     f("forgetLost", forget_lost,
@@ -71,6 +73,37 @@ struct rescan_dataset_request : dataset_request {
       "the source still has them.");
     f("delete", drops_vanished, "Drop the paths that the source no longer has from the new index. Their CARs stay.");
     f("allowEmpty", allow_empty, "Let `delete` mirror a folder that has no files left.");
+    f("exclude", exclude, "From now on, leave out the paths that match these patterns. They replace the saved ones.")
+        .since(9);
+    f("deleteExcluded", deletes_excluded, "From now on, let `delete` also drop the paths that are excluded.").since(9);
+    f("ignoreCtime", ignores_ctime, "From now on, take a file with the same size and mtime as unchanged.").since(9);
+  }
+};
+
+struct move_dataset_request : dataset_request {
+  static constexpr auto service = service_ids::datasets;
+  using response = dataset;
+  std::string path;
+
+  void describe(schema::builder& f) {
+    dataset_request::describe(f);
+    f("path", path, "The new place: a folder under a --reference-root of the node, or s3://BUCKET/PREFIX.").required();
+  }
+};
+
+struct prune_dataset_request : dataset_request {
+  static constexpr auto service = service_ids::datasets;
+  using response = dataset;
+};
+
+struct change_dataset_defaults {
+  static constexpr auto service = service_ids::datasets;
+  using response = nothing;
+  bool fits_deal_size = false;
+
+  void describe(schema::builder& f) {
+    f("fitDealSize", fits_deal_size, "In warm storage, make the default deal size one that the providers take.")
+        .required();
   }
 };
 

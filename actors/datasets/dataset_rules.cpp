@@ -2,6 +2,7 @@
 
 #include "actors/datasets/piece_list_requests.hpp"
 #include "actors/datasets/source_monitor.hpp"
+#include "actors/datasets/source_rules.hpp"
 #include "actors/datasets/sources.hpp"
 #include "actors/model/datasets/collected_changes.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
@@ -10,9 +11,12 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/pieces/options.hpp"
 #include "actors/model/replicas/pins.hpp"
+#include "actors/model/warm/dataset_storage.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/store/holdings/pieces/car_states.hpp"
 #include "actors/store/holdings/pieces/shelf.hpp"
 #include "storage/datasets/remote_source.hpp"
+#include "storage/import/saved_patterns.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
 namespace weir::datasets {
@@ -57,6 +61,26 @@ task<nothing> remove_dataset(const request_context& c, const remove_dataset_requ
   return commit_dataset_state(c, q.id, dataset_state::removed, false).map([](const dataset&) { return nothing{}; });
 }
 
+/// Adds the changed record to `t`.
+status change_options(const records::reader& state, const std::string& id,
+                      const std::function<void(dataset_options&)>& change, transaction_builder& t) {
+  WEIR_TRY(const auto before, options_of(state, id));
+  auto after = before;
+  change(after);
+  if (records::encode(after) != records::encode(before))
+    t.put(after);
+  return {};
+}
+
+task<nothing> change_defaults(const request_context& c, const change_dataset_defaults& q) {
+  return c.commit([fits = q.fits_deal_size](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_CHECK(change_options(
+        newest, dataset_options::node_default, [fits](dataset_options& o) { o.fits_deal_size = fits; }, t));
+    return t;
+  });
+}
+
 task<nothing> flush_dataset(const request_context& c, const flush_dataset_request& q) {
   WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), q.id));
   return c.commit(
@@ -73,6 +97,9 @@ dataset_rules::dataset_rules(service_options options, std::shared_ptr<const data
   serve(&flush_dataset);
   serve_piece_list_requests(*this);
   serve(&dataset_rules::rescan);
+  serve(&dataset_rules::move_source);
+  serve(&dataset_rules::prune);
+  serve(&change_defaults);
   serve(&dataset_rules::is_source_missing);
   serve(&dataset_rules::repair);
 }
@@ -97,8 +124,10 @@ task<dataset> dataset_rules::create(const request_context& c, const new_dataset_
     wanted.owner = c.who.owner;
   auto options = q.options;
   options.dataset = wanted.id;
-  if (wanted.deal_size == 0)
-    wanted.deal_size = valid_piece_size(options.piece_size) ? options.piece_size : piece_options{}.max_piece;
+  WEIR_CO_CHECK(warm::check_storage_choice(*newest(), env().archive.get(), options.storage));
+  WEIR_CO_TRY(const auto storage, resolve_storage(*newest(), env().archive.get(), wanted.owner, options.storage));
+  WEIR_CO_TRY(const auto sizes, deal_sizes_for(*newest(), storage));
+  wanted.deal_size = choose_deal_size(sizes, wanted, options.piece_size);
   WEIR_CO_CHECK(complete_request(wanted));
   WEIR_CO_CHECK(check_options(wanted, options));
   WEIR_CO_TRY(options.encryption,
@@ -107,6 +136,7 @@ task<dataset> dataset_rules::create(const request_context& c, const new_dataset_
   if (options.is_encrypted())
     WEIR_AWAIT_CHECK(run_blocking(pool_lane::file, check_seed));
   WEIR_AWAIT(wanted.path, check_source(wanted.path));
+  WEIR_CO_TRY(options.exclude, excludes_to_save(options.exclude, q.wanted.path, wanted.path));
   const auto build = [&wanted, &options, &q](const records::reader& state) {
     auto t = create_dataset(state, wanted);
     if (t && !t->empty() && q.no_store)
@@ -124,7 +154,7 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
   WEIR_CO_CHECK(require_enabled(backends_->preparation, "deal_preparation_service"));
   if (set.path.empty())
     co_return fail(errc::precondition,
-                   "The data set was rebuilt from its index and has no source. Prepare a new one for further files.",
+                   "The data set was rebuilt from its index and has no source. Name one with `weir prep move`.",
                    set.name);
   if (q.allow_empty && !q.drops_vanished)
     co_return fail(errc::invalid_argument, "`allowEmpty` needs `delete`.");
@@ -133,7 +163,14 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
     co_return fail(errc::no_quorum,
                    "`delete` needs a feature that some members of the cluster lack. Upgrade all members.");
   WEIR_AWAIT_CHECK(check_source(set.path));
-  WEIR_AWAIT_CHECK(c.commit([this, &q, &set, compares, id = set.id, scan = set.scan + 1](const records::reader& state) {
+  WEIR_CO_TRY(const auto exclude, excludes_to_save(q.exclude.value_or(std::vector<std::string>{}), set.path, set.path));
+  const auto apply_settings = [&q, &exclude](dataset_options& o) {
+    o.exclude = q.exclude ? exclude : o.exclude;
+    o.deletes_excluded = q.deletes_excluded.value_or(o.deletes_excluded);
+    o.ignores_ctime = q.ignores_ctime.value_or(o.ignores_ctime);
+  };
+  WEIR_AWAIT_CHECK(c.commit([this, &q, &set, &apply_settings, compares, id = set.id,
+                             scan = set.scan + 1](const records::reader& state) -> result<transaction_builder> {
     const auto release = [&](const generation& g) -> result<std::optional<release_permit>> {
       if (!q.forget_lost)
         return std::optional<release_permit>{};
@@ -143,10 +180,43 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
       WEIR_TRY(const auto decision, release_gate(env(), state).lost_car(id, g.piece, true, is_damaged));
       return decision.permit;
     };
-    return begin_rescan(state,
-                        {id, scan, release, compares, q.drops_vanished, q.allow_empty, compares ? q.max_wait : 0},
-                        current_epoch(), now(), set);
+    const rescan_request request{
+        id, scan, release, compares, q.drops_vanished, q.allow_empty, compares ? q.max_wait : 0};
+    WEIR_TRY(auto t, begin_rescan(state, request, current_epoch(), now(), set));
+    if (!t.empty())
+      WEIR_CHECK(change_options(state, id, apply_settings, t));
+    return t;
   }));
+  co_return set;
+}
+
+task<dataset> dataset_rules::move_source(const request_context& c, const move_dataset_request& q) {
+  WEIR_CO_TRY(auto set, visible_dataset(c.who, *newest(), q.id));
+  WEIR_AWAIT(const auto path, check_source(q.path));
+  const source_missing_request source{path};
+  WEIR_AWAIT(const bool is_empty, is_source_missing(c, source));
+  if (is_empty)
+    co_return fail(errc::precondition, "The folder is empty. Move the files first, or check that its disk is mounted.",
+                   path);
+  const auto build = [&set, &path, id = set.id](const records::reader& state) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_TRY(const auto before, find_dataset(state, id));
+    set = before.value;
+    if (std::exchange(set.path, path) == path)
+      return t;
+    if (set.state == dataset_state::active)
+      return fail(errc::precondition, "The preparation is still running. Wait for it, or pause it first.", set.name);
+    WEIR_TRY(const auto options, options_of(state, id));
+    WEIR_CHECK(check_options(set, options));
+    const auto move_excludes = [&](dataset_options& o) {
+      for (auto& pattern : o.exclude)
+        pattern = moved_pattern(pattern, before.value.path, path);
+    };
+    WEIR_CHECK(change_options(state, id, move_excludes, t));
+    update_dataset(before, set, event_kind::dataset_changed, t);
+    return t;
+  };
+  WEIR_AWAIT_CHECK(c.commit(build));
   co_return set;
 }
 

@@ -17,6 +17,8 @@ private:
   task<std::string> check_source(const std::string& path) const;
   task<dataset> create(const request_context& c, const new_dataset_request& q);
   task<dataset> rescan(const request_context& c, const rescan_dataset_request& q);
+  task<dataset> move_source(const request_context& c, const move_dataset_request& q);
+  task<dataset> prune(const request_context& c, const prune_dataset_request& q); // pruning.cpp
   task<bool> is_source_missing(const request_context& c, const source_missing_request& q);
   task<bool> repair(const request_context& c, const start_repair_scan& q); // repair_scan.cpp
   /// Marks the data sets as removed. Workers delete their files and records afterwards, also after a restart.

@@ -4,9 +4,10 @@
 #include "actors/datasets/car_regeneration.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/preparation_leases.hpp"
-#include "actors/datasets/repair_scan.hpp"
+#include "actors/datasets/pruning.hpp"
 #include "actors/datasets/source_cars.hpp"
 #include "actors/datasets/source_monitor.hpp"
+#include "actors/datasets/source_rules.hpp"
 #include "actors/datasets/stored_parts.hpp"
 #include "actors/model/datasets/collected_changes.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
@@ -17,6 +18,7 @@
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/pieces/car_states.hpp"
 #include "storage/datasets/rescan/source_comparison.hpp"
+#include "storage/encrypted/outer_layout.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <algorithm>
@@ -121,14 +123,8 @@ status task_runner::open_scanner() {
   WEIR_CHECK(make_folder(lists_, 0700));
   WEIR_CHECK(env_.sources ? env_.sources->confirm(set_, {}) : status{});
   WEIR_TRY(open.remote, open_source());
-  const scan_options source{set_.path,
-                            lists_,
-                            set_.min_size,
-                            set_.max_size,
-                            set_.skip_unreadable,
-                            open.remote,
-                            {options_.preserve_mode, options_.preserve_mtime},
-                            is_repair_scan(*env_.d.look(), set_)};
+  WEIR_TRY(auto source, scan_options_of(env_, set_, options_));
+  source.remote = open.remote;
   WEIR_TRY(auto earlier, review_earlier_cars(env_, set_, source, [this] { return check(); }));
   WEIR_TRY(open.scanner,
            scanner::open(source, {set_.cursor_path, set_.cursor_offset, set_.cursor_ctime}, std::move(earlier)));
@@ -141,11 +137,10 @@ result<build_transaction> task_runner::compare() {
   WEIR_CHECK(env_.sources ? env_.sources->confirm(set_, {}) : status{});
   WEIR_TRY(const auto remote, open_source());
   WEIR_TRY(const auto earlier, generated_cars(env_, set_.id, set_.scan));
-  const scan_options source{.source = set_.path,
-                            .lists = lists_,
-                            .remote = remote,
-                            .preserved = {options_.preserve_mode, options_.preserve_mtime}};
-  auto compared = compare_source(source, earlier, {set_.drops_vanished, set_.allow_empty}, [this] { return check(); });
+  WEIR_TRY(auto source, scan_options_of(env_, set_, options_));
+  source.remote = remote;
+  const deletion_options deletion{set_.drops_vanished, set_.allow_empty, options_.deletes_excluded};
+  auto compared = compare_source(source, earlier, deletion, [this] { return check(); });
   WEIR_CHECK(check_reads(env_.sources.get(), set_, compared));
   WEIR_TRY(auto found, std::move(compared));
   if (!found.path_list.empty())
@@ -193,8 +188,6 @@ result<transaction_builder> record_plans(const domain& d, const records::reader&
     set.index_is_current = false;
     if (is_small && set.wait.is_collecting(d.clock->now(), d.world.wall()))
       set.wait.cars.push_back(planned.index);
-    else
-      make_due(set.wait, d.world.wall());
     ++set.generations;
     set.files += chunk.files;
     set.bytes += chunk.bytes;
@@ -295,6 +288,12 @@ result<build_transaction> task_runner::generate() {
   WEIR_TRY(const auto remote, open_source());
   generation_options source{set_.path, lists_, set_.skip_unreadable, progress, remote};
   source.read_stored = std::bind_front(read_stored_part, std::cref(env_), set_.id);
+  if (!task_.planned.done()) { // otherwise it must become the CAR that is recorded
+    const auto capacity =
+        options_.is_encrypted() ? encrypted::max_plain_size(set_.deal_size) : unpadded_size_of(set_.deal_size);
+    source.max_growth = capacity - std::min(capacity, set_.max_size);
+    source.skips_changed = set_.scan > 1;
+  }
   auto generated = generate_car(task_.planned.plan, file, source);
   if (const auto read = check_reads(env_.sources.get(), set_, generated); !read) {
     std::ignore = remove_file(file); // the next start removes it otherwise
@@ -303,7 +302,7 @@ result<build_transaction> task_runner::generate() {
   WEIR_TRY(auto output, std::move(generated));
   WEIR_TRY(auto discard, release_gate(env_.d, *env_.d.look()).generated_car(set_.id, output.is_empty));
   // Even with --no-store: the source may change while the CAR waits, or lacks some of its files already.
-  if (!output.is_empty && (output.has_stored_parts || set_.wait.has_car(task_.planned.index)))
+  if (!output.is_empty && (output.has_stored_parts || output.has_live_files || set_.wait.has_car(task_.planned.index)))
     discard.permit.reset();
   const bool keep = !discard.permit;
   const auto min_size = std::max(min_piece(), task_.planned.piece_size); // it may have been padded for its deals
@@ -313,7 +312,7 @@ result<build_transaction> task_runner::generate() {
     return fail(errc::too_large, "A CAR exceeds the deal size. Prepare the data set with a smaller `maxSize`.");
   auto done = task_.planned;
   done.files -= std::min(done.files, output.skipped_files);
-  done.bytes -= output.skipped_bytes;
+  done.bytes += static_cast<std::uint64_t>(output.growth) - output.skipped_bytes;
   auto made = new_content(set_, car.piece, std::to_string(done.index) + ".car", env_.d);
   made.cid = done.root = car.root;
   made.local = keep;
@@ -374,7 +373,8 @@ status replace_waiting_index(const domain& d, const records::reader& state, data
 
 result<transaction_builder> record_index(const domain& d, const records::reader& state, const dataset& at_start,
                                          const written_index& index, const content& made,
-                                         const std::vector<stored_car>& cars, const std::set<cid>& unused_manifests) {
+                                         const std::vector<stored_car>& cars, const std::set<cid>& unused_manifests,
+                                         const unneeded_cars& pruned) {
   transaction_builder t;
   WEIR_TRY(const auto before, current_record(state, at_start));
   if (!before || before->value.state != dataset_state::active)
@@ -397,6 +397,7 @@ result<transaction_builder> record_index(const domain& d, const records::reader&
   }
   set.index = index.root;
   set.index_content = made.id;
+  WEIR_CHECK(record_pruning(d, state, set, pruned, t));
   WEIR_CHECK(record_completion(d, state, *before, std::move(set), index, t));
   return t;
 }
@@ -446,8 +447,10 @@ result<build_transaction> task_runner::index() {
                 set_.path);
   remove_other_lists(generated);
   remove_unused_outlines(*env_.d.look(), lists_, set_.id);
+  const bool prunes = options_.prune_scan == set_.scan;
+  WEIR_TRY(const auto pruned, prunes ? prune_cars(env_, set_, generated, [this] { return check(); }) : unneeded_cars{});
   const bool replaces_damaged = has_damaged_index();
-  if (keeps_index(replaces_damaged)) {
+  if (!prunes && keeps_index(replaces_damaged)) {
     WEIR_TRY(const auto totals, measure_dataset_index(env_, set_, generated, [this] { return check(); }));
     return build_transaction{[d = env_.d, set = set_, totals](const records::reader& newest) {
       return record_same_index(d, newest, set, totals);
@@ -469,8 +472,8 @@ result<build_transaction> task_runner::index() {
   made.size = made.dag_size = index.dag_size;
   made.blocks = index.blocks;
   crash_point("dataset.indexed");
-  return with_replicas(env_.d, cars, [d = env_.d, set = set_, index, made, cars, unused](const auto& newest) {
-    return record_index(d, newest, set, index, made, cars, unused);
+  return with_replicas(env_.d, cars, [d = env_.d, set = set_, index, made, cars, unused, pruned](const auto& newest) {
+    return record_index(d, newest, set, index, made, cars, unused, pruned);
   });
 }
 

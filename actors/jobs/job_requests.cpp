@@ -101,11 +101,11 @@ task<nothing> remove(const request_context& c, const remove_job_request& q) {
 }
 
 void describe_folder_settings(schema::builder& f, job_settings& s) {
-  f("exclude", s.exclude, "For folder, the patterns of paths to leave out, as for `weir sync`.");
+  f("exclude", s.exclude, "For folder and rescan, the patterns of paths to leave out, as for `weir sync`.");
   f("links", s.links, "For folder, store symbolic links.");
   f("folders", s.folders, "For folder, store empty folders and the attributes of folders.");
   f("delete", s.deletes, "For folder and rescan, delete the entries that the source no longer has.");
-  f("deleteExcluded", s.delete_excluded, "For folder, let `delete` also delete what is excluded.");
+  f("deleteExcluded", s.delete_excluded, "For folder and rescan, let `delete` also delete what is excluded.");
   f("allowEmpty", s.allow_empty, "For folder and rescan, let `delete` mirror a folder that has no files left.");
   f("excludeCaches", s.exclude_caches, "For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.");
   f("oneFileSystem", s.one_file_system, "For folder, leave out the other file systems that are mounted below it.");

@@ -60,6 +60,10 @@ task<std::string> rescan_dataset(job_run& run) {
   request.drops_vanished = settings.deletes;
   request.allow_empty = settings.deletes && settings.allow_empty;
   request.max_wait = settings.max_wait;
+  if (!settings.exclude.empty())
+    request.exclude = settings.exclude;
+  if (settings.delete_excluded)
+    request.deletes_excluded = true;
   WEIR_AWAIT_CHECK(services.ask(run.self, service_ids::datasets, {}, request));
   WEIR_AWAIT(const auto after, await_preparation(run, before.id));
   if (after.state == dataset_state::failed)

@@ -136,10 +136,15 @@ std::vector<indexer::warm_piece> indexer::indexed_warm_pieces() const {
   return out;
 }
 
-car_file* indexer::blocks_of(const cid& piece, const std::filesystem::path& path) {
+/// Curio's indexer follows the frames of a CAR, or of each CAR of an aggregate, and announces nothing after an error.
+car_file* indexer::blocks_of(const warm_piece& held) {
+  return blocks_of(held.piece, held.path, false);
+}
+
+car_file* indexer::blocks_of(const cid& piece, const std::filesystem::path& path, bool accepts_damage) {
   auto& blocks = pieces_[piece];
   if (!blocks)
-    if (auto found = salvage_car(path))
+    if (auto found = salvage_car(path); found && (accepts_damage || found->damage))
       if (auto opened = car_file::open_indexed(path, found->index))
         blocks = *std::move(opened);
   return blocks.get();
@@ -172,7 +177,7 @@ std::vector<indexer::record> indexer::find(const cid& block) {
     }
   }
   for (const auto& held : warm_pieces_)
-    if (auto* blocks = blocks_of(held.piece, held.path); blocks && blocks->size_of(block))
+    if (auto* blocks = blocks_of(held); blocks && blocks->size_of(block))
       out.push_back({warm_peer_id(held.provider),
                      "/ip4/127.0.0.1/tcp/" + held.url.substr(held.url.rfind(':') + 1) + "/http",
                      "transport-ipfs-gateway-http", to_bytes(held.piece.data()), gateway_metadata()});
@@ -240,7 +245,7 @@ void indexer::serve_blocks(const warm_provider& holder, const http::exchange_ptr
     std::vector<car_file*> served;
     for (const auto& held : warm_pieces_)
       if (serves && held.provider == id)
-        served.push_back(blocks_of(held.piece, held.path));
+        served.push_back(blocks_of(held));
     return served;
   };
   serve_from(pieces, holder.is("corrupt-retrieval"), x);

@@ -47,7 +47,8 @@ private:
   void answer(const http::exchange_ptr& x, std::function<http::response()> compute);
   // On the thread.
   /// Null if the piece is not a CAR or an aggregate of CARs.
-  car_file* blocks_of(const cid& piece, const std::filesystem::path& path);
+  car_file* blocks_of(const cid& piece, const std::filesystem::path& path, bool accepts_damage = true);
+  car_file* blocks_of(const warm_piece& held);
   void forget_ended_pieces();
   std::vector<record> find(const cid& block);
 

@@ -423,6 +423,18 @@ interface DatasetsApi @0xb179e3f0706f4b9a {
   flush @19 (request :DatasetsFlushRequest);
   # Send the small changes that a rescan job has collected to providers now.
   # `datasets.flush`. For any caller. An FFS token needs the scope `store`.
+  move @20 (request :DatasetsMoveRequest) -> Dataset;
+  # Read the source of a data set from another place. It moves no file. The next rescan reads the files once, and stores only those that have changed.
+  # `datasets.move`. For the operator.
+  prune @21 (request :DatasetsPruneRequest) -> Dataset;
+  # Give up the CARs that no kept path needs. The dropped paths and the old versions in them are lost. The CARs are renewed until the earlier indexes are retired.
+  # `datasets.prune`. For the operator.
+  defaultsGet @22 (request :DatasetsDefaultsGetRequest) -> DatasetDefaults;
+  # Show the kind of storage and the deal size that a new data set would get.
+  # `datasets.defaults.get`. For the operator.
+  defaultsSet @23 (request :DatasetsDefaultsSetRequest);
+  # Change the default deal size of new data sets.
+  # `datasets.defaults.set`. For the operator.
 }
 
 interface DealsApi @0xb76bb125e516f92b {
@@ -556,7 +568,7 @@ interface FetchesApi @0xa48b2ce5f1fe30a9 {
 
 interface FfsApi @0xa96eb3726cbcf11f {
   usage @0 (request :FfsUsageRequest) -> FfsUsageResult;
-  # List the usage of instances that have a quota.
+  # List the usage of instances that have a quota, or costs or a budget in warm storage.
   # `ffs.usage`. For the operator.
   webhooksGet @1 (request :FfsWebhooksGetRequest, instance :Text) -> Webhook;
   # Show a webhook.
@@ -1285,7 +1297,7 @@ struct Backup @0xff6147362a610cf6 {
   minSize @11 :UInt64;
   repair @12 :Bool;
   at @13 :Text; # The time of the daily run, in the node's time zone; empty if there is none.
-  exclude @14 :List(Text); # For folder, the patterns of paths to leave out, as for `weir sync`.
+  exclude @14 :List(Text); # For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
   links @15 :Bool; # For folder, store symbolic links.
   folders @16 :Bool; # For folder, store empty folders and the attributes of folders.
   delete @17 :Bool; # For folder and rescan, delete the entries that the source no longer has.
@@ -1300,7 +1312,7 @@ struct Backup @0xff6147362a610cf6 {
   runsOn @26 :Text; # In a cluster: the members that run the job. One of: all, leader, member.
   member @27 :Text; # The id of the member whose configuration or folder it is.
   leftOut @28 :List(Text); # The file systems that are mounted below the folder now, and are not stored.
-  deleteExcluded @29 :Bool; # For folder, let `delete` also delete what is excluded.
+  deleteExcluded @29 :Bool; # For folder and rescan, let `delete` also delete what is excluded.
   progress @30 :QueueProgress; # Of a folder job that is running on the member that answers.
   missingFiles @31 :UInt64; # For a paused backup that continues, the stored files that its next run deletes.
   expectEvery @32 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
@@ -1531,6 +1543,8 @@ struct CidWithProposals @0x88906949497bfa65 {
   asOf @20 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @21 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem @22 :Problem; # Why the data cannot become safe.
+  storage @23 :Text; # The kind of its new copies. One of: inherit, market, warm.
+  storageNote @24 :Text; # What the config means for warm copies.
 }
 
 struct CidWithProposalsCold @0xd4a413d9e1e414fd {
@@ -2638,6 +2652,13 @@ struct Dataset @0x81a4965d92a91e38 {
   index @20 :Text; # The root of the index; empty until the first preparation completes.
 }
 
+struct DatasetDefaults @0xd7fb160e1f179e14 {
+  storage @0 :Text; # The kind of copies that the data set would get. One of: inherit, market, warm.
+  dealSize @1 :UInt64;
+  fitDealSize @2 :Bool; # In warm storage, the default deal size is one that the providers take.
+  warning @3 :Text; # Why some of its CARs could get no copy.
+}
+
 struct DatasetDetails @0xf0e817bb4c3bc642 {
   id @0 :Text;
   name @1 :Text;
@@ -2676,6 +2697,12 @@ struct DatasetDetails @0xf0e817bb4c3bc642 {
   risk @34 :Problem; # Why it is at risk or lost. `problem` is that of the preparation.
   pieceLists @35 :List(Text); # The paths of the piece lists that the pieces listener serves to anyone.
   waiting @36 :WaitingChanges; # The small changes that a rescan job has collected. No provider has them yet.
+  storage @37 :Text; # The kind of copies that it has, or that a replication would make. One of: inherit, market, warm.
+  exclude @38 :List(Text); # The patterns of the paths that its scans leave out.
+  deleteExcluded @39 :Bool;
+  ignoreCtime @40 :Bool;
+  safeScan @41 :SafeScan; # The newest scan whose index and CARs are all safe.
+  prunedCars @42 :UInt64; # CARs that it no longer needs, and that are not given up yet.
 }
 
 struct DatasetDetailsIndexCars @0x8efc46efb832826d {
@@ -2693,6 +2720,8 @@ struct DatasetEntry @0xa7b93c0e53e1085b {
   mode @4 :OptionalUInt64; # The permission bits, if the data set preserves them.
   mtime @5 :OptionalInt64; # The modification time in Unix seconds, if the data set preserves it.
   mtimeNanos @6 :OptionalUInt64;
+  verdict @7 :Text; # With `verdicts`: that of its CARs, and of an index that has it. One of: safe, in-progress, unprotected, at-risk, lost.
+  contents @8 :List(Text); # With `verdicts`: those CARs and that index.
 }
 
 struct DatasetEntryDetails @0xb76a03b8a2a3846e {
@@ -2705,6 +2734,8 @@ struct DatasetEntryDetails @0xb76a03b8a2a3846e {
   mtimeNanos @6 :OptionalUInt64;
   dataset @7 :Text; # The data set's name.
   sources @8 :List(DatasetEntryDetailsSources);
+  verdict @9 :Text; # With `verdicts`: that of its CARs, and of an index that has it. One of: safe, in-progress, unprotected, at-risk, lost.
+  contents @10 :List(Text); # With `verdicts`: those CARs and that index.
 }
 
 struct DatasetEntryDetailsSources @0x9fe6d676cc094527 {
@@ -2721,6 +2752,10 @@ struct DatasetOptionsRecord @0xc68b1d46f79960ca {
   preserveMtime @2 :Bool;
   pieceSize @3 :UInt64;
   encryption @4 :Text; # One of: inherit, on, off.
+  storage @5 :Text; # One of: inherit, market, warm.
+  exclude @6 :List(Text);
+  deleteExcluded @7 :Bool;
+  ignoreCtime @8 :Bool;
 }
 
 struct DatasetPublicationsRecord @0x827389a50f096976 {
@@ -2774,7 +2809,7 @@ struct DatasetsChangeRequest @0xfcd0b1bcb6e8d87a {
 struct DatasetsCreateRequest @0xa2b60aa30e370aaa {
   name @0 :Text; # Required. A unique name.
   path @1 :Text; # Required. A folder under a --reference-root of the node, or s3://BUCKET/PREFIX.
-  dealSize @2 :UInt64; # The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In bytes.
+  dealSize @2 :UInt64; # The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In warm storage after `weir init`, it is the largest that the providers take. In bytes.
   minSize @3 :UInt64; # A CAR is closed at this size. The default is 60 % of the deal size. In bytes.
   maxSize @4 :UInt64; # No CAR is larger. The default is 90 % of the deal size. In bytes.
   skipUnreadable @5 :Bool; # Leave out paths that cannot be read, instead of stopping.
@@ -2785,6 +2820,22 @@ struct DatasetsCreateRequest @0xa2b60aa30e370aaa {
   pieceSize @10 :UInt64; # Pad smaller pieces to this size, a power of two up to the deal size. In bytes.
   owner @11 :Text; # The user who gets the data set. The default is the caller.
   encryption @12 :Text; # Whether providers and exports get only ciphertext. The default is the node's setting, unless the data set is public. One of: inherit, on, off.
+  storage @13 :Text; # The kind of its copies. The default is the node's setting. One of: inherit, market, warm.
+  exclude @14 :List(Text); # Leave out the paths that match these patterns, also in rescans.
+  ignoreCtime @15 :Bool; # Let rescans take a file with the same size and mtime as unchanged.
+}
+
+struct DatasetsDefaultsGetRequest @0xaa7dfde6a95f6a9a {
+  owner @0 :Text; # Who would own the data set.
+  storage @1 :Text; # As for starting the preparation. One of: inherit, market, warm.
+  dealSize @2 :UInt64; # As for starting the preparation. In bytes.
+  minSize @3 :UInt64; # As for starting the preparation. In bytes.
+  maxSize @4 :UInt64; # As for starting the preparation. In bytes.
+  pieceSize @5 :UInt64; # As for starting the preparation. In bytes.
+}
+
+struct DatasetsDefaultsSetRequest @0xf1818f81d2c17344 {
+  fitDealSize @0 :Bool; # Required. In warm storage, make the default deal size one that the providers take.
 }
 
 struct DatasetsDownloadRequest @0xf2b0954a38f03a79 {
@@ -2799,6 +2850,7 @@ struct DatasetsDownloadRequest @0xf2b0954a38f03a79 {
 struct DatasetsEntryRequest @0xd8bfc4ff0cf053b1 {
   id @0 :Text; # The data set's name or id.
   path @1 :Text; # A path inside the data set. The default is its root.
+  verdicts @2 :Bool; # Judge whether the file or link is safe.
 }
 
 struct DatasetsFilesRequest @0xaf060cc32dc52698 {
@@ -2808,6 +2860,7 @@ struct DatasetsFilesRequest @0xaf060cc32dc52698 {
   recursive @3 :Bool; # Include the entries of all folders below. A search always does.
   limit @4 :UInt64 = 100; # Maximum number of items. The default is 100.
   after @5 :Text; # The value of `next` from the previous page.
+  verdicts @6 :Bool; # Judge whether each file and link is safe.
 }
 
 struct DatasetsFilesResult @0x80a754ee0e241a0c {
@@ -2868,6 +2921,11 @@ struct DatasetsListResult @0xc7f19617c7596f8b {
   revision @2 :UInt64;
 }
 
+struct DatasetsMoveRequest @0x8d01dac2ab6a443e {
+  id @0 :Text; # The data set's name or id.
+  path @1 :Text; # Required. The new place: a folder under a --reference-root of the node, or s3://BUCKET/PREFIX.
+}
+
 struct DatasetsPieceListGetRequest @0x803f70b72cf7cc75 {
   id @0 :Text; # The data set's name or id.
 }
@@ -2877,6 +2935,10 @@ struct DatasetsPieceListServeRequest @0x982f80547f6106e8 {
 }
 
 struct DatasetsPieceListWithdrawRequest @0xf1d710ecf5c2068a {
+  id @0 :Text; # The data set's name or id.
+}
+
+struct DatasetsPruneRequest @0xfdd0a4bde3505bd1 {
   id @0 :Text; # The data set's name or id.
 }
 
@@ -2913,6 +2975,9 @@ struct DatasetsRescanRequest @0xd55b380c4b48e4d3 {
   forgetLost @1 :Bool; # Give up the CARs that are neither intact on the node nor with a provider. Their files leave the index unless the source still has them.
   delete @2 :Bool; # Drop the paths that the source no longer has from the new index. Their CARs stay.
   allowEmpty @3 :Bool; # Let `delete` mirror a folder that has no files left.
+  exclude @4 :List(Text); # From now on, leave out the paths that match these patterns. They replace the saved ones.
+  deleteExcluded @5 :OptionalBool; # From now on, let `delete` also drop the paths that are excluded.
+  ignoreCtime @6 :OptionalBool; # From now on, take a file with the same size and mtime as unchanged.
 }
 
 struct DatasetsS3SourceDownloadRequest @0xc09562acd6a324dc {
@@ -4352,6 +4417,7 @@ struct InstanceWithUsage @0xec48a4d42897ad7b {
   wallet @7 :Text; # Its default address.
   limits @8 :Quota; # 0 means no limit.
   usage @9 :Quota;
+  warm @10 :WarmSpending; # With `usage`: what its warm copies cost.
 }
 
 struct Invitation @0xed4c6657f46b6445 {
@@ -5297,6 +5363,7 @@ struct ProviderLookup @0x952712d95ed0726a {
   names @0 :List(Text); # The metrics that the criteria use.
   providers @1 :List(RankedProvider); # The highest success rate comes first.
   total @2 :UInt64; # How many match, regardless of the limit.
+  storage @3 :Text; # The kind of storage that they offer. One of: inherit, market, warm.
 }
 
 struct ProviderMetricsRecord @0xe470d9f75ec370fa {
@@ -5418,6 +5485,7 @@ struct ProvidersListResultAsks @0x93e2eaaf54b51a15 {
 struct ProvidersLookupRequest @0x9d9f9abe74c7ba0c {
   criteria @0 :Text; # Which providers to list, as in `success_rate > 0.5`. The default is all.
   limit @1 :UInt64 = 100; # List at most this many. The default is 100.
+  storage @2 :Text; # The default is the kind of the named providers, or else the one that a replication gets. One of: inherit, market, warm.
 }
 
 struct ProvidersProfileChangeRequest @0xb2cc90205ed62f21 {
@@ -5580,7 +5648,7 @@ struct QueueJob @0x9376714cdd1a311b {
   lastRun @16 :QueueRun;
   runsOn @17 :Text; # In a cluster: the members that run the job. One of: all, leader, member.
   member @18 :Text; # The id of the member whose configuration or folder it is.
-  exclude @19 :List(Text); # For folder, the patterns of paths to leave out, as for `weir sync`.
+  exclude @19 :List(Text); # For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
   links @20 :Bool; # For folder, store symbolic links.
   folders @21 :Bool; # For folder, store empty folders and the attributes of folders.
   delete @22 :Bool; # For folder and rescan, delete the entries that the source no longer has.
@@ -5589,7 +5657,7 @@ struct QueueJob @0x9376714cdd1a311b {
   excludeCaches @25 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem @26 :Bool; # For folder, leave out the other file systems that are mounted below it.
   noWatch @27 :Bool; # For folder, start no run when its files change.
-  deleteExcluded @28 :Bool; # For folder, let `delete` also delete what is excluded.
+  deleteExcluded @28 :Bool; # For folder and rescan, let `delete` also delete what is excluded.
   progress @29 :QueueProgress; # Of a folder job that is running on the member that answers.
   expectEvery @30 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait @31 :UInt64 = 1209600; # For rescan, how long small changes are collected. The default is 14d; 0 buys at once. In seconds.
@@ -5696,7 +5764,7 @@ struct QueueSetRequest @0x83b8bd60a68a477c {
   minSize @10 :UInt64; # Offload only contents of at least this size. In bytes.
   repair @11 :Bool; # For check, repair damaged blocks from other copies.
   member @12 :Text; # For folder in a cluster, the member that has the folder. The default is the one that is asked.
-  exclude @13 :List(Text); # For folder, the patterns of paths to leave out, as for `weir sync`.
+  exclude @13 :List(Text); # For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
   links @14 :Bool; # For folder, store symbolic links.
   folders @15 :Bool; # For folder, store empty folders and the attributes of folders.
   delete @16 :Bool; # For folder and rescan, delete the entries that the source no longer has.
@@ -5705,7 +5773,7 @@ struct QueueSetRequest @0x83b8bd60a68a477c {
   excludeCaches @19 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem @20 :Bool; # For folder, leave out the other file systems that are mounted below it.
   noWatch @21 :Bool; # For folder, start no run when its files change.
-  deleteExcluded @22 :Bool; # For folder, let `delete` also delete what is excluded.
+  deleteExcluded @22 :Bool; # For folder and rescan, let `delete` also delete what is excluded.
   expectEvery @23 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait @24 :UInt64 = 1209600; # For rescan, how long small changes are collected. The default is 14d; 0 buys at once. In seconds.
 }
@@ -5944,6 +6012,7 @@ struct Replication @0xfc53fa1126a05f5e {
   skippedPaths @29 :List(ReplicationSkippedPaths); # The first 1,000 of them.
   asOf @30 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @31 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
+  storage @32 :Text; # The kind of its copies. One of: inherit, market, warm.
 }
 
 struct ReplicationCarsRecord @0xc1e6772b3c8b3f46 {
@@ -6218,6 +6287,12 @@ struct S3KeysRecord @0x81b717401eda47de {
 
 struct S3KeysRevokeRequest @0xd0b3dd2dde7063f7 {
   accessKey @0 :Text; # The access key.
+}
+
+struct SafeScan @0x97f928e25f360c2a {
+  index @0 :Text;
+  time @1 :Int64; # When that index was first written.
+  current @2 :Bool; # No later scan has found a change.
 }
 
 struct Scheduler @0xd118ed489a3a9143 {
@@ -6791,6 +6866,7 @@ struct Usage @0xb5e2645c33173b38 {
   name @1 :Text;
   limits @2 :Quota;
   usage @3 :Quota;
+  warm @4 :WarmSpending; # What its warm copies cost.
 }
 
 struct User @0xfd8269de38d68d70 {
@@ -7012,7 +7088,7 @@ struct UsersRecord @0xddfb31c78db9b673 {
 }
 
 struct WaitingChanges @0xb70095e3d56b3f04 {
-  files @0 :UInt64; # With new bytes. 0 if only the index waits, as after renames.
+  files @0 :UInt64; # With new bytes. 0 if only the index waits, as after renames or a large change.
   bytes @1 :UInt64;
   until @2 :Int64; # When they are bought at the latest, by the node's clock.
   untilEpoch @3 :Int64 = -1; # The same by the chain. The earlier of the two counts.
@@ -7131,11 +7207,12 @@ struct WarmAccount @0x967179fe1377a114 {
   onlyCatalog @26 :Bool; # No data is left, and the rent goes on for the catalog.
   ended @27 :Bool; # The rent was ended, and the funds are withdrawn as they become free.
   topUp @28 :TopUp; # What to pay, where, and by when. Null while there are no costs.
+  newInstanceBudget @29 :Text; # The budget that each new FFS instance gets.
 }
 
 struct WarmBudgetRequest @0xb92272a525e8e06e {
   amount @0 :Text; # Required. The most rent and fees per month, as in 5USDFC, or `none`.
-  owner @1 :Text; # A user, or ffs/ID for an FFS instance. The default is the whole node.
+  owner @1 :Text; # A user, ffs/ID for an FFS instance, or ffs/default for each new one. The default is the whole node.
 }
 
 struct WarmBudgetResult @0x9aed99218f18bc6d {
@@ -7196,6 +7273,11 @@ struct WarmSet @0xe3a4a39b1428fb78 {
 struct WarmSizes @0xa6cca47ad103e027 {
   rented @0 :UInt64; # The bytes of all warm copies, including those being sent. In bytes.
   uncompressed @1 :UInt64; # What those copies would have without compression. In bytes.
+}
+
+struct WarmSpending @0xd61804c39b72e194 {
+  used @0 :Text; # Its share of a month of rent, and of the fees of the last 30 days, in attoUSDFC.
+  limit @1 :Text; # Its budget for those. Absent if it has none.
 }
 
 struct WarmWithdrawRequest @0xc556c7417dd3048d {

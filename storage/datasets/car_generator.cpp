@@ -4,8 +4,10 @@
 #include "storage/datasets/car_layout.hpp"
 #include "storage/import/file_intake.hpp"
 #include "storage/support/batch_reader.hpp"
+#include "storage/support/live_file.hpp"
 
 #include <fcntl.h>
+#include <set>
 
 namespace weir::datasets {
 
@@ -43,8 +45,10 @@ constexpr std::size_t max_escaped_name = 2048;
 
 class car_generator {
 public:
-  car_generator(const generation_options& options, source_folder source, car_builder& car, list_writer& manifest)
-      : options_{options}, source_{std::move(source)}, car_{car}, manifest_{manifest}, sink_{car},
+  /// The files of `busy` are copied before they are imported.
+  car_generator(const generation_options& options, const std::set<std::string>& busy, source_folder source,
+                car_builder& car, list_writer& manifest)
+      : options_{options}, busy_{busy}, source_{std::move(source)}, car_{car}, manifest_{manifest}, sink_{car},
         tree_{car, unixfs::unixfs_v1_2025(), {.name_size = max_escaped_name}},
         files_{sink_, import_, [this](const std::string&, const auto& made) { return file_done(made); }, [] {}} {}
 
@@ -66,8 +70,11 @@ public:
   }
 
   generated_car outcome;
+  std::string disturbed; ///< the path that changed while it was imported, which has spoilt the CAR
 
 private:
+  using part_sink = std::function<status(bytes_view)>;
+
   struct opened_file {
     list_entry entry;
     file_descriptor file;
@@ -100,6 +107,13 @@ private:
 
   /// Returns a file without a name that has only the entry's part.
   result<file_descriptor> download(const list_entry& entry, struct stat& info) {
+    return stage(info, [&](const part_sink& write) {
+      return entry.stored_in.empty() ? options_.remote->read(entry, write) : options_.read_stored(entry, write);
+    });
+  }
+
+  /// Returns a file without a name that has what `produce` writes.
+  result<file_descriptor> stage(struct stat& info, const std::function<status(const part_sink&)>& produce) {
     if (!staging_) {
       const auto path = options_.lists / ("staging-" + make_uuid());
       WEIR_TRY(staging_, open_descriptor(path, O_RDWR | O_CREAT | O_EXCL, 0600));
@@ -112,7 +126,7 @@ private:
       WEIR_CHECK(write_all_at(staging_.get(), data, std::exchange(staged_, staged_ + data.size()), options_.lists));
       return report_progress();
     };
-    WEIR_CHECK(entry.stored_in.empty() ? options_.remote->read(entry, write) : options_.read_stored(entry, write));
+    WEIR_CHECK(produce(write));
     file_descriptor copy{::fcntl(staging_.get(), F_DUPFD_CLOEXEC, 0)};
     if (!copy || ::fstat(copy.get(), &info) < 0)
       return os_error(errno, "The downloaded object could not be read", options_.lists);
@@ -141,12 +155,85 @@ private:
     return open_in_source(entry, info, options_.any_version);
   }
 
+  std::string shown(const list_entry& entry) const { return printable_path(options_.source + "/" + entry.path); }
+
+  status read_part(int fd, const list_entry& part, const part_sink& sink) const {
+    constexpr std::uint64_t max_read = 1 << 20;
+    bytes buffer;
+    for (std::uint64_t done = 0; done < part.length; done += buffer.size()) {
+      buffer.resize(std::min(max_read, part.length - done));
+      WEIR_TRY(const auto got, read_at(fd, buffer, part.offset + done, shown(part)));
+      WEIR_CHECK(got == buffer.size() ? sink(buffer) : changed_since_scan(shown(part)));
+    }
+    return {};
+  }
+
+  result<file_descriptor> copy_part(int fd, const list_entry& part, struct stat& info) {
+    return stage(info, [&](const part_sink& write) { return read_part(fd, part, write); });
+  }
+
+  result<bool> matches_copy(int fd, const list_entry& file) const {
+    bytes copied;
+    std::uint64_t offset = 0;
+    const auto compared = read_part(fd, file, [&](bytes_view data) -> status {
+      copied.resize(data.size());
+      WEIR_CHECK(read_at(staging_.get(), copied, std::exchange(offset, offset + data.size()), options_.lists));
+      return std::ranges::equal(copied, data) ? report_progress() : changed_since_scan(shown(file));
+    });
+    return compared || compared.error().code == errc::changed ? result<bool>{compared.ok()} : compared.error();
+  }
+
+  /// Returns a copy of the file as it is now, and makes `entry` describe that.
+  result<file_descriptor> copy_live_file(list_entry& entry, struct stat& info) {
+    struct stat opened {};
+    WEIR_TRY(const auto file, source_.open_file({.path = entry.path}, opened, true));
+    auto now = entry;
+    set_version(now, opened);
+    now.length = now.size;
+    const auto growth = now.size - std::min(now.size, entry.size);
+    const auto room = growth == 0 ? 0 : growth + growth / 64 + 256; // with its frames and nodes
+    if (room > *options_.max_growth - used_room_)
+      return fail(errc::changed, "The file has grown by more than its CAR has room for.", shown(entry));
+    WEIR_TRY(auto copy, copy_part(file.get(), now, info));
+    WEIR_TRY(const auto change, find_file_change(file.get(), opened, [&] { return matches_copy(file.get(), now); }));
+    if (change == file_change::rewritten)
+      return fail(errc::changed, "The file was rewritten while it was being read.", shown(entry));
+    used_room_ += room;
+    outcome.growth += static_cast<std::int64_t>(now.size) - static_cast<std::int64_t>(entry.size);
+    outcome.has_live_files = true;
+    entry = std::move(now);
+    return copy;
+  }
+
+  /// Sets `is_copy` if it returns a file that has only the entry's part.
+  result<file_descriptor> open_or_copy(list_entry& entry, struct stat& info, bool& is_copy) {
+    auto file = open_file(entry, info);
+    is_copy = options_.remote || !entry.stored_in.empty();
+    if (is_copy || (!file && file.error().code != errc::changed))
+      return file;
+    if (file && !busy_.contains(entry.path) && std::cmp_equal(info.st_size, entry.size))
+      return file;
+    is_copy = options_.any_version || (options_.max_growth && entry.length == entry.size);
+    if (!is_copy)
+      return file;
+    if (options_.any_version) // the piece CID shows whether the bytes are the same
+      return file ? copy_part(file->get(), entry, info) : file.error();
+    auto copy = copy_live_file(entry, info);
+    return !copy && copy.error().code == errc::changed ? copy_live_file(entry, info) : std::move(copy);
+  }
+
+  bool may_skip(const error& why) const {
+    return (options_.skip_unreadable && is_skippable(why))
+           || (options_.skips_changed && (why.code == errc::changed || why.code == errc::not_found));
+  }
+
   status add_file(list_entry entry) {
     struct stat info {};
-    auto file = open_file(entry, info);
+    bool is_copy = false;
+    auto file = open_or_copy(entry, info, is_copy);
     const bool is_stored = !std::exchange(entry.stored_in, {}).empty();
     entry.stored_as.clear();
-    if (!file && (options_.skip_unreadable || is_stored) && is_skippable(file.error())) {
+    if (!file && (is_stored ? is_skippable(file.error()) : may_skip(file.error()))) {
       if (!is_stored)
         outcome.skipped.add(entry.path, file.error());
       has_left_out_ = true;
@@ -159,8 +246,7 @@ private:
     has_content_ = true;
     outcome.has_stored_parts |= is_stored;
     opened_file opened{std::move(entry), *std::move(file), info};
-    if (options_.remote || is_stored || opened.entry.length != opened.entry.size
-        || opened.entry.size > batch_reader::max_file_size) {
+    if (is_copy || opened.entry.length != opened.entry.size || opened.entry.size > batch_reader::max_file_size) {
       WEIR_CHECK(import_opened());
       return import_file(opened, std::nullopt);
     }
@@ -188,8 +274,11 @@ private:
     const auto offset = opened.entry.offset, length = opened.entry.length;
     const source_file input{opened.file.get(), path, opened.info, data};
     in_progress_.push_back(std::move(opened.entry));
-    const auto added = length == input.size() ? files_.add(input) : files_.add_part(input, offset, length);
-    return !added && added.error().code == errc::changed ? changed_since_scan(printable_path(path)) : added;
+    auto added = length == input.size() ? files_.add(input) : files_.add_part(input, offset, length);
+    if (added || added.error().code != errc::changed)
+      return added;
+    disturbed = path.substr(options_.source.size() + 1);
+    return changed_since_scan(printable_path(path));
   }
 
   /// Files are completed in the order in which they were added, and are adjacent in the CAR.
@@ -222,6 +311,8 @@ private:
   }
 
   const generation_options& options_;
+  const std::set<std::string>& busy_;
+  std::uint64_t used_room_ = 0; ///< of `max_growth`
   source_folder source_;
   std::vector<opened_file> opened_; ///< small files wait to be read together
   batch_reader reader_;
@@ -244,15 +335,23 @@ private:
 
 result<generated_car> generate_car(const cid& plan, const std::filesystem::path& output,
                                    const generation_options& options) {
-  WEIR_TRY(auto entries, list_reader::open(options.lists, plan));
-  WEIR_TRY(auto source, options.remote ? source_folder{} : source_folder::open(options.source));
-  WEIR_TRY(const auto manifest, list_writer::create(options.lists));
-  WEIR_TRY(const auto car, car_builder::create(output, cid::v1(codec::dag_pb, hash_code::sha2_256, sha256_digest{})));
-  car_generator generator{options, std::move(source), *car, *manifest};
-  WEIR_TRY(const auto root, generator.run(entries));
-  WEIR_TRY(generator.outcome.manifest, manifest->finish());
-  WEIR_TRY(generator.outcome.car, car->finish(root));
-  return std::move(generator.outcome);
+  constexpr std::size_t max_restarts = 8;
+  for (std::set<std::string> busy;;) {
+    WEIR_TRY(auto entries, list_reader::open(options.lists, plan));
+    WEIR_TRY(auto source, options.remote ? source_folder{} : source_folder::open(options.source));
+    WEIR_TRY(const auto manifest, list_writer::create(options.lists));
+    WEIR_TRY(const auto car, car_builder::create(output, cid::v1(codec::dag_pb, hash_code::sha2_256, sha256_digest{})));
+    car_generator generator{options, busy, std::move(source), *car, *manifest};
+    const auto root = generator.run(entries);
+    const bool may_restart = (options.max_growth || options.any_version) && busy.size() < max_restarts;
+    if (!root && may_restart && !generator.disturbed.empty() && busy.insert(generator.disturbed).second)
+      continue;
+    if (!root)
+      return root.error();
+    WEIR_TRY(generator.outcome.manifest, manifest->finish());
+    WEIR_TRY(generator.outcome.car, car->finish(*root));
+    return std::move(generator.outcome);
+  }
 }
 
 } // namespace weir::datasets

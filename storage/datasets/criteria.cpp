@@ -1,6 +1,7 @@
 #include "storage/datasets/criteria.hpp"
 
 #include "messages/types/text.hpp"
+#include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
 #include <charconv>
@@ -135,10 +136,11 @@ private:
       return expected("a value");
     }
     const bool is_id = found.size() > 2 && (found.starts_with("f0") || found.starts_with("t0"));
-    const bool wrong_id = into.name == "provider" && !(is_id && is_decimal(found.substr(2)));
+    const bool is_warm_id = (found.starts_with("f410") || found.starts_with("t410")) && filecoin::parse_address(found);
+    const bool wrong_id = into.name == "provider" && !(is_id && is_decimal(found.substr(2))) && !is_warm_id;
     if (wrong_id || (into.is >= kind::less && !parse_quantity(found))) {
       at_ = start;
-      return expected(wrong_id ? "a provider id, such as f01234" : "a number");
+      return expected(wrong_id ? "a provider id, such as f01234 or f410f…" : "a number");
     }
     into.values.push_back(into.name == "provider" ? "f" + found.substr(1) : found);
     return {};
@@ -207,6 +209,13 @@ bool criteria::holds(const node& n, const metric_lookup& lookup) const {
   if (*left == *right)
     return n.is == kind::less_equal || n.is == kind::greater_equal;
   return (*left < *right) == (n.is == kind::less || n.is == kind::less_equal);
+}
+
+bool criteria::requires_named_provider(const node& n) const {
+  const auto operand = [this](std::size_t i) { return requires_named_provider(nodes_[i]); };
+  if (n.is == kind::all)
+    return std::ranges::any_of(n.operands, operand);
+  return n.is == kind::any ? std::ranges::all_of(n.operands, operand) : n.is == kind::in && n.name == "provider";
 }
 
 std::vector<std::string> criteria::names() const {

@@ -33,6 +33,8 @@ public:
   std::vector<std::string> names() const;
   /// The values that `provider` is compared with.
   std::vector<std::string> named_providers() const;
+  /// Whether only those providers can match.
+  bool requires_named_provider() const { return !nodes_.empty() && requires_named_provider(nodes_.back()); }
 
 private:
   class parser;
@@ -45,6 +47,8 @@ private:
   };
 
   bool holds(const node& n, const metric_lookup& lookup) const;
+
+  bool requires_named_provider(const node& n) const;
 
   std::vector<node> nodes_; ///< operands come before their operator
 };

@@ -15,6 +15,8 @@ constexpr std::string_view list_magic = "weir file list 1\n";
 constexpr std::size_t list_buffer_size = 64 << 10;
 constexpr std::size_t max_encoded_entry = 16 << 10; ///< two paths, a link's target and the numbers
 
+constexpr std::uint64_t dropped_flag = 1, known_by_ctime_flag = 2;
+
 cid list_cid(hash_stream& hash) {
   return cid::v1(codec::raw, hash_code::sha2_256, hash.finish().view());
 }
@@ -58,13 +60,13 @@ std::string encode_entry(const list_entry& entry) {
   out.signed_number(entry.ctime);
   for (const auto number : {entry.size, entry.offset, entry.length, entry.car_offset, entry.car_length})
     out.number(number);
-  const bool is_listed = !entry.stored_in.empty() || entry.dropped;
-  if (entry.mode != 0 || is_listed)
+  const bool has_tail = !entry.stored_in.empty() || entry.dropped || entry.is_known_by_ctime;
+  if (entry.mode != 0 || has_tail)
     out.number(entry.mode);
-  if (is_listed) {
+  if (has_tail) {
     out.string(entry.stored_in.data());
     out.string(entry.stored_as);
-    out.number(entry.dropped ? 1 : 0);
+    out.number((entry.dropped ? dropped_flag : 0) | (entry.is_known_by_ctime ? known_by_ctime_flag : 0));
   }
   return out.take();
 }
@@ -86,8 +88,10 @@ result<list_entry> decode_entry(std::string_view data) {
   if (!in.at_end()) {
     entry.stored_in = cid::from_bytes(as_bytes(in.string())).value_or({});
     entry.stored_as = in.string();
-    entry.dropped = in.number() != 0;
-    if (entry.stored_in.empty() && !entry.dropped)
+    const auto flags = in.number();
+    entry.dropped = (flags & dropped_flag) != 0;
+    entry.is_known_by_ctime = (flags & known_by_ctime_flag) != 0;
+    if (entry.stored_in.empty() && !entry.dropped && !entry.is_known_by_ctime)
       return fail(errc::corrupt, "An entry of a path list names no CAR.");
   }
   if (!in.complete() || kind > static_cast<std::uint64_t>(entry_kind::symlink) || entry.path.empty()

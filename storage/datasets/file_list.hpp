@@ -11,6 +11,7 @@
 #include "storage/support/file.hpp"
 
 #include <filesystem>
+#include <functional>
 #include <memory>
 #include <optional>
 
@@ -18,6 +19,9 @@ namespace weir::datasets {
 
 inline constexpr std::size_t max_path_size = 4096; ///< bytes, below the source
 inline constexpr std::size_t max_path_depth = 255;
+
+/// Returns whether a walk leaves the path out, with all that is below it.
+using path_exclusion = std::function<bool(std::string_view path, bool is_folder)>;
 
 enum class entry_kind : std::uint8_t { file, folder, symlink };
 
@@ -43,8 +47,14 @@ struct list_entry {
   std::string stored_as{}; ///< their path in that CAR
   bool dropped = false;    ///< in a path list: the path has left the index
 
-  /// Ignores `ctime`, which also changes with the permissions, the owner and the number of links.
-  bool same_version(const list_entry& other) const { return size == other.size && mtime == other.mtime; }
+  /// Other bytes were stored under this path with the same size and mtime, so only `ctime` tells the versions apart.
+  bool is_known_by_ctime = false;
+
+  /// Ignores `ctime` where it can, because that also changes with the permissions, the owner and the number of links.
+  bool same_version(const list_entry& other) const {
+    return size == other.size && mtime == other.mtime
+           && (ctime == other.ctime || (!is_known_by_ctime && !other.is_known_by_ctime));
+  }
   friend bool operator==(const list_entry&, const list_entry&) = default;
 };
 

@@ -51,6 +51,8 @@ result<std::optional<list_entry>> remote_walk::next(const std::function<status()
     const bool passed = !from_.empty() && compare_paths(path_, from_) < 0;
     if (passed && !(item.is_folder && is_below(from_, path_)))
       continue;
+    if (is_excluded_ && is_excluded_(path_, item.is_folder))
+      continue;
     WEIR_CHECK(check_name(here));
     if (item.is_folder)
       WEIR_CHECK(enter(check));

@@ -39,6 +39,7 @@ public:
   remote_walk(std::shared_ptr<remote_source> source, std::string from)
       : source_{std::move(source)}, from_{std::move(from)} {}
 
+  void exclude(path_exclusion is_excluded) { is_excluded_ = std::move(is_excluded); }
   /// `check` is called during long listings.
   result<std::optional<list_entry>> next(const std::function<status()>& check);
   const std::string& path() const { return path_; }
@@ -56,6 +57,7 @@ private:
   std::shared_ptr<remote_source> source_;
   std::string from_, path_;
   std::vector<level> levels_;
+  path_exclusion is_excluded_{};
   bool started_ = false;
 };
 

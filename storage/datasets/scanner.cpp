@@ -2,6 +2,7 @@
 
 #include "storage/datasets/chunk_size.hpp"
 #include "storage/datasets/scratch_map.hpp"
+#include "storage/support/live_file.hpp"
 
 #include <algorithm>
 #include <map>
@@ -75,6 +76,11 @@ private:
 
 } // namespace
 
+bool has_doubtful_ctime(const scan_options& source, const list_entry& file, const list_entry& stored) {
+  return file.kind == entry_kind::file && file.size > 0 && file.size == stored.size && file.mtime == stored.mtime
+         && !is_unchanged_by_times(true, file.ctime == stored.ctime, !source.compares_ctime);
+}
+
 void skip_report::add(std::string_view path, const error& why) {
   if (count++ < max_named_skips)
     named.push_back({printable_path(unescape_name(path)).substr(0, 1024), why.message});
@@ -89,9 +95,11 @@ result<scanner> scanner::open(scan_options options, scan_cursor from, std::vecto
   scanner made{std::move(options), std::move(from), std::move(known)};
   if (made.options_.remote) {
     made.remote_walk_.emplace(made.options_.remote, made.from_.path);
+    made.remote_walk_->exclude(made.options_.is_excluded);
   } else {
     WEIR_TRY(made.walk_, folder_walk::open(made.options_.source, made.from_.path));
     made.walk_->preserve(made.options_.preserved);
+    made.walk_->exclude(made.options_.is_excluded);
   }
   WEIR_TRY(made.known_item_, made.known_.next());
   return made;
@@ -101,6 +109,11 @@ void scanner::queue_missing(list_entry entry) {
   std::map<std::uint64_t, std::uint64_t> covered; // start to end
   is_repeated_ = false;
   if (known_item_ && known_item_->path == entry.path) {
+    const auto twin = std::ranges::find_if(known_item_->all, [&entry](const catalog_part& part) {
+      return part.kind == entry_kind::file && !part.dropped && part.size == entry.size && part.mtime == entry.mtime;
+    });
+    entry.is_known_by_ctime =
+        twin != known_item_->all.end() && (twin->is_known_by_ctime || has_doubtful_ctime(options_, entry, *twin));
     is_repeated_ = known_item_->has_version(entry)
                    && std::ranges::none_of(known_item_->current, std::bind_front(&scanner::is_lost, this));
     if (is_repeated_ && std::ranges::none_of(known_item_->current, std::bind_front(&scanner::is_waiting, this)))
@@ -162,6 +175,8 @@ status scanner::find_pending(skip_report& skipped, const interruption& check) {
     result<std::optional<list_entry>> found = std::move(held_entry_);
     if (!std::exchange(is_holding_, false))
       found = walk_ ? walk_->next() : remote_walk_->next(check);
+    if (!found && walk_ && options_.passes_vanished && found.error().code == errc::not_found)
+      continue;
     if (!found && (options_.skip_unreadable || (walk_ && walk_->is_at_data_folder())) && is_skippable(found.error())) {
       skipped.add(walk_ ? walk_->path() : remote_walk_->path(), found.error());
       continue;
@@ -196,7 +211,8 @@ result<std::set<std::size_t>> scanner::outdated_cars(const interruption& check) 
   const auto compare = [&](const catalog_item& item, const list_entry* now) -> status {
     for (const auto& part : item.all)
       if (part.kind == entry_kind::file && !part.dropped)
-        WEIR_CHECK(missing.add(part, now != nullptr && now->kind == part.kind && now->same_version(part)));
+        WEIR_CHECK(missing.add(part, now != nullptr && now->kind == part.kind && now->same_version(part)
+                                         && !has_doubtful_ctime(options_, *now, part)));
     return {};
   };
   while (known_item_) {

@@ -29,7 +29,14 @@ struct scan_options {
   std::shared_ptr<remote_source> remote{}; ///< is listed instead of the folder `source`
   preserved_attributes preserved{};
   bool only_lost = false; ///< plans only the paths that a lost or waiting CAR has
+  /// A file with another ctime has changed, unless `compare_source` has found its bytes stored. Run that first.
+  bool compares_ctime = false;
+  bool passes_vanished = false; ///< a path that is deleted while its folder is listed is no error
+  path_exclusion is_excluded{};
 };
+
+/// Whether a file of the source has the size and the mtime of `stored`, and may still have other bytes.
+bool has_doubtful_ctime(const scan_options& source, const list_entry& file, const list_entry& stored);
 
 /// One call reports at most this many skipped entries by name.
 inline constexpr std::size_t max_named_skips = 10'000;
@@ -52,7 +59,7 @@ struct planned_chunk {
 
 class scanner {
 public:
-  /// What the CARs of `earlier` scans hold is left out. A file counts as unchanged if its size and mtime are. The files
+  /// What the CARs of `earlier` scans hold is left out. A file counts as unchanged if its size and times are. The files
   /// of a lost CAR are planned again, or reported as skipped if the source no longer has them. So are those of a
   /// waiting CAR, if there are other changes; one that the source no longer has is planned with `stored_in`.
   static result<scanner> open(scan_options options, scan_cursor from, std::vector<catalog_car> earlier);

@@ -53,13 +53,13 @@ std::int64_t nanoseconds_of(const timespec& t) {
                                    + static_cast<std::uint64_t>(t.tv_nsec));
 }
 
+} // namespace
+
 void set_version(list_entry& entry, const struct stat& info) {
   entry.size = static_cast<std::uint64_t>(info.st_size);
   entry.mtime = nanoseconds_of(info.st_mtim);
   entry.ctime = nanoseconds_of(info.st_ctim);
 }
-
-} // namespace
 
 bool is_skippable(const error& e) {
   return e.code == errc::forbidden || e.code == errc::not_found || e.code == errc::changed
@@ -115,6 +115,17 @@ status folder_walk::enter(int parent, const char* name) {
   return {};
 }
 
+/// Reads the status only for a pattern that matches folders alone. A mount point may refuse it to this user.
+bool folder_walk::is_excluded(int folder, const char* name) const {
+  if (!is_excluded_)
+    return false;
+  const bool as_folder = is_excluded_(path_, true), as_file = is_excluded_(path_, false);
+  if (as_folder == as_file)
+    return as_file;
+  struct stat info {};
+  return ::fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(info.st_mode) ? as_folder : as_file;
+}
+
 result<list_entry> folder_walk::examine(int folder, const char* name) {
   if (path_.size() > max_path_size || levels_.size() > max_path_depth)
     return fail(errc::invalid_path, "The path is longer than 4096 bytes or deeper than 255 folders.", full_path());
@@ -162,7 +173,7 @@ result<std::optional<list_entry>> folder_walk::next() {
     path_.resize(here.path_size);
     path_.append(path_.empty() ? "" : "/").append(name);
     const bool passed = !from_.empty() && compare_paths(path_, from_) < 0;
-    if (passed && !is_below(from_, path_))
+    if ((passed && !is_below(from_, path_)) || is_excluded(here.folder.get(), unescape_name(name).c_str()))
       continue;
     WEIR_TRY(auto entry, examine(here.folder.get(), unescape_name(name).c_str()));
     if (passed)
@@ -205,7 +216,7 @@ result<file_descriptor> source_folder::open_file(const list_entry& entry, struct
     return failure(errno);
   list_entry found;
   set_version(found, info);
-  if (!S_ISREG(info.st_mode) || (any_version ? found.size != entry.size : !found.same_version(entry)))
+  if (!S_ISREG(info.st_mode) || (any_version ? found.size < entry.size : !found.same_version(entry)))
     return changed_since_scan(shown());
   return file;
 }

@@ -29,6 +29,7 @@ public:
   /// Also reports these attributes of files and folders. A file always has its mtime.
   void preserve(preserved_attributes attributes) { preserved_ = attributes; }
 
+  void exclude(path_exclusion is_excluded) { is_excluded_ = std::move(is_excluded); }
   /// Nothing after the last entry. After a skippable error, the next call continues with the following entry.
   result<std::optional<list_entry>> next();
   /// Of the entry that was returned or failed last.
@@ -46,12 +47,14 @@ private:
   };
 
   status enter(int parent, const char* name);
+  bool is_excluded(int folder, const char* name) const;
   result<list_entry> examine(int folder, const char* name);
   std::string full_path() const { return root_ + "/" + printable_path(unescape_name(path_)); }
 
   std::string root_, from_, path_;
   std::vector<level> levels_;
   preserved_attributes preserved_;
+  path_exclusion is_excluded_;
   bool at_data_folder_ = false;
 };
 
@@ -60,7 +63,7 @@ class source_folder {
 public:
   static result<source_folder> open(const std::string& root);
 
-  /// errc::changed unless the file is the version that `entry` describes, or with `any_version` has its size.
+  /// errc::changed unless the file is the version that `entry` describes, or with `any_version` has at least its size.
   result<file_descriptor> open_file(const list_entry& entry, struct stat& info, bool any_version = false);
   const std::string& root() const { return root_; }
 
@@ -68,6 +71,9 @@ private:
   std::string root_, parent_path_;
   file_descriptor top_, parent_;
 };
+
+/// Gives the entry the size and the times of the file.
+void set_version(list_entry& entry, const struct stat& info);
 
 error changed_since_scan(const std::string& path);
 

@@ -3,6 +3,7 @@
 #include "messages/types/text.hpp"
 #include "storage/support/text_file.hpp"
 
+#include <algorithm>
 #include <filesystem>
 
 namespace weir {
@@ -31,6 +32,18 @@ std::size_t saved_mark_size(std::string_view pattern) {
   return pattern.starts_with(ignore_file_mark) ? ignore_file_mark.size() : pattern_mark_size(pattern);
 }
 
+status check_saved_patterns(const std::vector<std::string>& patterns) {
+  constexpr std::size_t max_patterns = 4096, max_pattern_size = 1024, max_total_size = 256 << 10;
+  std::size_t total = 0, longest = 0;
+  for (const auto& pattern : patterns) {
+    total += pattern.size();
+    longest = std::max(longest, pattern.size());
+  }
+  if (patterns.size() > max_patterns || longest > max_pattern_size || total > max_total_size)
+    return fail(errc::invalid_argument, "`exclude` can have 4096 patterns of up to 1024 bytes, and 256 KiB in all.");
+  return {};
+}
+
 status add_saved_patterns(ignore_rules& rules, const std::vector<std::string>& patterns, const std::string& root) {
   std::size_t count = 0;
   for (const auto& pattern : patterns) {
@@ -43,6 +56,16 @@ status add_saved_patterns(ignore_rules& rules, const std::vector<std::string>& p
                                               + " Repair it, or pass its path to `weir backup --remove-exclude`.");
   }
   return {};
+}
+
+std::string moved_pattern(const std::string& pattern, const std::string& from, const std::string& to) {
+  namespace fs = std::filesystem;
+  const auto start = saved_mark_size(pattern);
+  const bool is_of_borg = start > 0 && pattern[start - 1] == ':'; // it may leave out the first slash
+  const auto path =
+      (fs::path{is_of_borg ? "/" : ""} / expand_pattern(pattern).substr(start)).lexically_normal().string();
+  const auto top = (fs::path{from} / "").lexically_normal().string();
+  return path.starts_with(top) ? pattern.substr(0, start) + (fs::path{to} / path.substr(top.size())).string() : pattern;
 }
 
 status edit_saved_patterns(std::vector<std::string>& patterns, const std::vector<std::string>& removed,

@@ -296,8 +296,9 @@ result<bool> folder_planner::has_same_bytes(planned_file& f, const stored_file& 
   if (f.size == 0)
     return !was_busy;
   const bool has_same_times =
-      !was_busy && stored.mtime == f.mtime
-      && (options_.ignore_ctime || f.change_stamp.empty() || stored.change_stamp == f.change_stamp);
+      !was_busy
+      && is_unchanged_by_times(stored.mtime == f.mtime, f.change_stamp.empty() || stored.change_stamp == f.change_stamp,
+                               options_.ignore_ctime);
   if (has_same_times && !options_.checksum && !stored.is_link)
     return true;
   if (options_.estimates)

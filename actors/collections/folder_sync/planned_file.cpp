@@ -109,25 +109,18 @@ result<bytes> live_reader::read(std::uint64_t max) {
   return data;
 }
 
-/// Reads a file that may have grown again, to compare.
 result<file_change> live_reader::find_change() const {
-  struct stat now {};
-  if (!fd_ || (::fstat(fd_.get(), &now) == 0 && is_unchanged(opened_, now)))
-    return file_change::none;
-  // Deleting or replacing a file changes only its change time, and the bytes that were read are whole.
-  if (now.st_nlink == 0 && now.st_size == opened_.st_size && mtime_of(now) == mtime_of(opened_))
-    return file_change::none;
-  // An append sets the times before the size, so the size may still be the old one.
-  if (now.st_size < opened_.st_size)
-    return file_change::rewritten;
-  std::uint64_t offset = 0;
-  for (const auto& [size, hash] : reads_) {
-    WEIR_TRY(const auto again, read_range(offset, size));
-    if (quick_hash(again) != hash)
-      return file_change::rewritten;
-    offset += size;
-  }
-  return ::fstat(fd_.get(), &now) == 0 && now.st_size > opened_.st_size ? file_change::grown : file_change::rewritten;
+  const auto reads_the_same = [this]() -> result<bool> {
+    std::uint64_t offset = 0;
+    for (const auto& [size, hash] : reads_) {
+      WEIR_TRY(const auto again, read_range(offset, size));
+      if (quick_hash(again) != hash)
+        return false;
+      offset += size;
+    }
+    return true;
+  };
+  return fd_ ? find_file_change(fd_.get(), opened_, reads_the_same) : file_change::none;
 }
 
 bool take_retry(planned_file& f, const status& outcome) {

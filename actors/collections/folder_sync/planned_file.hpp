@@ -1,6 +1,7 @@
 #pragma once
 // A file, link or folder that a sync stores, and the reading of one that may be in use.
 #include "storage/support/file.hpp"
+#include "storage/support/live_file.hpp"
 
 #include <functional>
 #include <optional>
@@ -15,8 +16,7 @@ inline constexpr std::string_view change_stamp_header = "x-amz-meta-weir-change"
 inline constexpr std::string_view busy_stamp = "busy";
 
 enum class file_kind : std::uint8_t { file, link, folder };
-/// What has happened to a file while it was read.
-enum class file_change : std::uint8_t { none, grown, rewritten };
+using weir::file_change;
 
 /// Where a path was listed.
 struct listed_place {

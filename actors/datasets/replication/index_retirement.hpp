@@ -1,5 +1,6 @@
 #pragma once
-// Ends the replication of the indexes that rescans have replaced, when the release gate allows it.
+// Ends the replication of the indexes that rescans have replaced, and removes pruned CARs, when the release gate allows
+// it.
 #include "actors/model/gate/release_gate.hpp"
 
 #include <set>
@@ -8,6 +9,7 @@ namespace weir::datasets {
 
 struct index_survey {
   std::vector<content_id> indexes; ///< all of the data set
+  std::vector<content_id> pruned_cars;
   release_gate::catalog_evidence catalog;
 };
 

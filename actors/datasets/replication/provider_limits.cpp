@@ -105,8 +105,7 @@ result<provider_pool> load_provider_pool(const records::reader& state, const rep
   provider_pool pool;
   WEIR_TRY(pool.limits, limits_of(state, r.id));
   WEIR_TRY(const auto wanted, parse_criteria(r.criteria));
-  const auto kind = r.storage == storage_choice::warm ? deal_kind::warm : deal_kind::market;
-  WEIR_TRY(auto ranked, rank_providers(state, wanted, now, kind));
+  WEIR_TRY(auto ranked, rank_providers(state, wanted, now, kind_of(r.storage)));
   const auto named = wanted.named_providers();
   for (auto& candidate : ranked) {
     const bool is_named = std::ranges::find(named, candidate.metrics["provider"]) != named.end();

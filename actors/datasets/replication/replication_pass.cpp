@@ -4,6 +4,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/collected_changes.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/model/datasets/replaced_contents.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "storage/records/codec.hpp"
@@ -52,7 +53,9 @@ struct replication_pass : pass_context {
     for (const auto& id : collected)
       held += " " + id.value;
     return records::encode(r) + std::to_string(limits ? limits->rev.value : 0) + held
-           + (set ? " " + std::to_string(set->value.scan) + " " + set->value.index_content.value : "");
+           + (set ? " " + std::to_string(set->value.scan) + " " + std::to_string(set->value.path_list_scan) + " "
+                        + set->value.index_content.value
+                  : "");
   }
 
   /// Ends the data set's wait if it is due. The same transaction then sets the terms.
@@ -96,11 +99,14 @@ struct replication_pass : pass_context {
     return state.each<Row>(add, {records::encode_prefix(prefix), memory.complete_until});
   }
 
-  /// An index that a rescan has replaced follows the settings until it is retired, but is not counted.
+  /// An index that a rescan has replaced follows the settings until it is retired, but is not counted. So does a pruned
+  /// CAR.
   status read_earlier_indexes() {
     if (!set || set->value.scan == 1)
       return {};
-    WEIR_TRY(const auto indexes, indexes_of(state, set->value.id));
+    WEIR_TRY(auto indexes, indexes_of(state, set->value.id));
+    WEIR_TRY(const auto pruned, pruned_cars_of(state, set->value.id));
+    indexes.insert(indexes.end(), pruned.begin(), pruned.end());
     for (const auto& index : indexes)
       if (!index.terms.round.empty() && memory.contents.try_emplace(index.id).second) {
         memory.marked.insert(index.id);

@@ -8,6 +8,7 @@
 #include "actors/datasets/sources.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/datasets/ranking.hpp"
+#include "actors/model/warm/dataset_storage.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/support/crash_point.hpp"
@@ -31,6 +32,21 @@ result<replication> check_car_files(const dataset_backends& backends, replicatio
     WEIR_TRY(wanted.piece_cid, to_piece_cid_v1(wanted.piece_cid));
   }
   return wanted;
+}
+
+/// Criteria that allow only providers of the other kind would never give a deal.
+status check_kind_of_providers(const replication& r) {
+  WEIR_TRY(const auto wanted, parse_criteria(r.criteria));
+  const auto named = kind_of_named_providers(wanted);
+  if (!named || *named == kind_of(r.storage))
+    return {};
+  return fail(errc::invalid_argument,
+              *named == deal_kind::market
+                  ? "The criteria allow only providers of market deals, and the copies go to warm storage. Name those "
+                    "of `weir provider lookup`, or start the replication with --storage market."
+                  : "The criteria allow only warm providers, and the copies are market deals. Name those of `weir "
+                    "provider lookup`, or start the replication with --storage warm.",
+              r.criteria);
 }
 
 task<replication_view> show_replication(const request_context& c, const replication& r) {
@@ -129,6 +145,8 @@ task<replication_view> replication_service::create(const request_context& c, con
     WEIR_CO_TRY(const auto set, visible_dataset(c.who, *newest(), wanted.dataset));
     wanted.dataset = set.id;
     wanted.owner = set.owner;
+    WEIR_CO_TRY(const auto options, options_of(*newest(), set.id));
+    wanted.storage = first_choice(wanted.storage, options.storage);
   } else if (!c.who.admin) {
     co_return fail(errc::forbidden, "Only the operator may replicate CAR files of the node's machine.");
   } else {
@@ -137,11 +155,13 @@ task<replication_view> replication_service::create(const request_context& c, con
   }
   WEIR_CO_TRY(const auto limits, accounts::limits_of(*newest(), wanted.owner));
   wanted.storage = first_choice(wanted.storage, limits.storage);
-  WEIR_CO_TRY(const bool is_warm, warm::resolves_to_warm(*newest(), env().archive.get(), wanted.storage));
+  WEIR_CO_TRY(const auto storage, resolve_storage(*newest(), env().archive.get(), wanted.owner, wanted.storage));
+  const bool is_warm = storage == storage_choice::warm;
   wanted.storage = is_warm ? storage_choice::warm : wanted.storage;
   wanted.min_replicas = limits.cap(is_warm ? default_warm_copies : default_copies);
   q.settings.apply_to(wanted);
   WEIR_CO_CHECK(check_replication(wanted));
+  WEIR_CO_CHECK(check_kind_of_providers(wanted));
   WEIR_CO_CHECK(accounts::check_placement(limits, wanted.min_replicas, wanted.storage));
   WEIR_CO_CHECK(check_encryption_choice(*newest(), env().archive.get(), wanted, q.encryption));
   WEIR_CO_CHECK(check_settings(c, q.settings));
@@ -183,6 +203,7 @@ task<replication> replication_service::commit_change(const request_context& c,
     after = before->value;
     settings.apply_to(after);
     WEIR_CHECK(check_replication(after));
+    WEIR_CHECK(settings.criteria ? check_kind_of_providers(after) : status{});
     if (after.min_replicas > before->value.min_replicas)
       WEIR_CHECK(accounts::check_placement(newest, after.owner, after.min_replicas));
     WEIR_CHECK(settings.apply_limits(newest, after, t));

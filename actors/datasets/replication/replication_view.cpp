@@ -12,6 +12,7 @@ result<replication_view> replication_view::of(const records::reader& state, cons
   replication_view view{r};
   if (!r.own_url.empty())
     view.url_prefix = r.own_url;
+  view.storage = first_choice(r.storage, storage_choice::market);
   WEIR_TRY(view.limits, limits_of(state, r.id));
   if (!assessed)
     return view;
@@ -65,6 +66,7 @@ void replication_view::describe(schema::builder& f) {
   f("pendingDeals", pending_deals);
   f("skipped", skipped, "Entries of the source or the folder that are in no CAR. 0 with `brief`.").since(2);
   f("skippedPaths", skipped_paths, "The first 1,000 of them.").since(2);
+  f("storage", storage, "The kind of its copies.").since(9);
 }
 
 } // namespace weir::datasets

@@ -1,10 +1,27 @@
 #include "actors/ffs/cold/cold_fil_state.hpp"
+#include "actors/ffs/jobs/jobs.hpp"
 #include "actors/ffs/patience.hpp"
+#include "actors/model/ffs/warm_configs.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::ffs {
+
+namespace {
+
+/// Uses the config as it was pushed, because the job adds a renewal to that of a CID without a hot copy.
+void note_warm_config(cold_fil_state& cold, const cold_store& wish) {
+  auto build = [&cold, wish](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(const auto running, newest.get<job>({wish.instance, wish.job}));
+    return note_job(newest, wish.instance, wish.job, {warm_config_note(running.value.config.cold)},
+                    {cold.d.clock->now(), cold.d.world.wall()});
+  };
+  cold.d.commits.commit_or_report(cold.self, "cannot write a job's log", build);
+}
+
+} // namespace
 
 /// It dies: whoever waits for it asks the one that takes its place. Nobody would answer them otherwise.
 cold_fil_state::~cold_fil_state() {
@@ -63,6 +80,8 @@ void cold_fil_state::with_content(waiter_ptr w, const content_id& id) {
       return;
     }
     w->what = id;
+    if (const auto opened = d.look()->get<content>(id); opened && warm::is_warm(opened->value))
+      note_warm_config(*this, w->wish);
     by_content[id] = w;
     look(w);
   });

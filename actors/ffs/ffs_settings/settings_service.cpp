@@ -4,6 +4,7 @@
 #include "actors/ffs/instances/deleter.hpp"
 #include "actors/ffs/instances/instance_removal.hpp"
 #include "actors/filecoin/wallet/outbox.hpp"
+#include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/credentials/makers.hpp"
 #include "actors/model/ffs/instances.hpp"
@@ -118,10 +119,13 @@ private:
     auto first = new_instance_token(made.id, {"first", scope::all, expires}, made.created);
     WEIR_CO_TRY(const auto by, credentials::maker_of(c.who, *newest()));
     by.mark(first.record);
-    WEIR_AWAIT_CHECK(c.commit([made, first, funds](const records::reader& state) {
-      auto t = create(state, made, first.record);
-      if (t && !t->empty() && funds)
-        t->create(*funds);
+    WEIR_AWAIT_CHECK(c.commit([made, first, funds](const records::reader& state) -> result<transaction_builder> {
+      WEIR_TRY(auto t, create(state, made, first.record));
+      if (t.empty())
+        return t;
+      if (funds)
+        t.create(*funds);
+      WEIR_CHECK(warm::add_instance_budget(state, made.id, t));
       return t;
     }));
     co_return created_instance{instance_view::of(made), first.text, expires};

@@ -317,8 +317,9 @@ err_cause what_lacks(const cold_view& seen, const cold_store& wish, const std::v
 }
 
 std::string deal_words(const deal& d) {
-  auto words = "Deal with " + filecoin::to_text(d.provider) + ": " + std::string{to_string(d.state)};
-  if (d.id.value != 0)
+  auto words = (d.is_warm() ? "Warm copy at " : "Deal with ") + filecoin::to_text(d.provider) + ": "
+               + std::string{to_string(d.state)};
+  if (d.id.value != 0 && !d.is_warm())
     words += " (deal " + std::to_string(d.id.value) + ")";
   return words + (d.problem.any() ? ": " + d.problem.message : ".");
 }

@@ -38,6 +38,11 @@ budgets::owner_amounts divide_among_owners(const budgets::piece_shares& shares, 
   return divided;
 }
 
+/// The fees of an FFS instance are recorded even without a budget, because its spending shows them.
+bool is_tenant(const owner_id& owner) {
+  return !ffs::instance_of(owner).value.empty();
+}
+
 class copy_planner {
 public:
   copy_planner(const records::reader& state, const plan_copies& request, const planning_facts& facts, set_chooser sets)
@@ -202,12 +207,12 @@ private:
       fees[{}] = {};
       for (const auto& [owner, rent] : rents) {
         used[owner] = used[owner] + rent;
-        if (!limits.contains(owner) || is_replacement(check.allowed, owner))
+        if ((!limits.contains(owner) && !is_tenant(owner)) || is_replacement(check.allowed, owner))
           continue;
         used[owner] = used[owner] + fees[owner];
         if (!fees[owner].zero())
           check.charges.push_back({owner, intent.uuid, facts_.now, fees[owner]});
-        if (used[owner] > limits.at(owner) || limits.at(owner).zero())
+        if (limits.contains(owner) && (used[owner] > limits.at(owner) || limits.at(owner).zero()))
           check.exceeded.insert(owner);
       }
       if (!check.exceeded.empty())
@@ -241,7 +246,8 @@ private:
   status keep_to_budgets() {
     WEIR_TRY(const auto shares, budgets::piece_shares::load(state_, request_.what.cid, request_.own, false));
     WEIR_TRY(const auto limits, limits_of(shares));
-    if (limits.empty())
+    if (limits.empty()
+        && std::ranges::none_of(shares.divide({}, 1), [](auto& share) { return is_tenant(share.first); }))
       return {};
     WEIR_TRY(is_paid_in_advance_, is_paid_in_advance(state_, request_.what, shares));
     WEIR_TRY(const auto usage, read_budget_usage(state_, facts_.prices, facts_.now, limits.size() > limits.count({})));

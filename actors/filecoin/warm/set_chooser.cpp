@@ -1,5 +1,6 @@
 #include "actors/filecoin/warm/set_chooser.hpp"
 
+#include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/providers/provider_choices.hpp"
 #include "actors/model/warm/copies.hpp"
@@ -22,6 +23,18 @@ bool is_silent_set(const set_record& s, epoch now) {
     return s.pieces != 0;
   const auto left_at = s.closed_at != no_epoch ? s.closed_at : s.end;
   return s.unproven_since < left_at && now - left_at < avoid_after_silence;
+}
+
+/// A reader without a node finds the index and the CARs through IPNI, and gets the index's blocks from the provider's
+/// gateway. Curio offers both only for the pieces of an indexed set.
+result<bool> is_car_of_public_dataset(const records::reader& state, const piece& p) {
+  WEIR_TRY(const auto cars, p.segments == 1 ? datasets::cars_named(state, p.cid) : std::vector<datasets::named_car>{});
+  for (const auto& car : cars) {
+    WEIR_TRY(const auto set, state.find<dataset>(car.dataset));
+    if (set && set->value.is_public)
+      return true;
+  }
+  return false;
 }
 
 void rule_out(provider& p, problem why) {
@@ -50,8 +63,10 @@ result<set_chooser> set_chooser::load(const records::reader& state, const planni
 }
 
 result<bool> set_chooser::may_be_indexed(const piece& p) const {
-  if (!p.providers.ipfs_indexing || p.encrypted)
+  if (p.encrypted)
     return false;
+  if (!p.providers.ipfs_indexing)
+    return is_car_of_public_dataset(*state_, p);
   WEIR_TRY(const auto keys, state_->keys<records::piece_contents>(p.cid));
   for (const auto& key : keys) {
     WEIR_TRY(const auto found, state_->find<content>(std::get<1>(key)));

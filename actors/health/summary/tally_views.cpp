@@ -1,6 +1,7 @@
 #include "actors/health/summary/tally.hpp"
 
 #include "actors/model/datasets/collected_changes.hpp"
+#include "actors/model/datasets/replaced_contents.hpp"
 #include "storage/records/store.hpp"
 
 #include <algorithm>
@@ -45,6 +46,18 @@ void move_total(const content_sum& part, content_sum& from, content_sum& to) {
   to.add(moved);
 }
 
+/// An index that was replaced and retired is bookkeeping, and has no verdict.
+void leave_out_retired_indexes(const records::reader& state, const caller& who, summary_view& view) {
+  content_sum left_out;
+  for (const auto& index : datasets::retired_indexes(state).value_or({})) {
+    if (!who.sees(index.owner))
+      continue;
+    const auto part = verdict_of(index) == data_verdict::lost ? content_health::lost : content_health::unprotected;
+    for (auto* total : {&view.health.at(static_cast<std::size_t>(part)), &view.unprotected, &view.contents})
+      move_total({1, index.size}, *total, left_out);
+  }
+}
+
 } // namespace
 
 summary_view tally::summary(const caller& who, const chain_evidence& chain) const {
@@ -65,8 +78,9 @@ summary_view tally::summary(const caller& who, const chain_evidence& chain) cons
     view.contents.add(all[i]);
   }
   const auto of = [&view](content_health part) { return view.of(part); };
-  if (store_ != nullptr && of(content_health::unprotected).count > 0)
+  if (store_ != nullptr && of(content_health::unprotected).count + of(content_health::lost).count > 0)
     if (const auto state = store_->view_at(at_)) {
+      leave_out_retired_indexes(**state, who, view);
       const auto collected = collected_changes(**state, who).value_or({});
       move_total(collected, view.unprotected, view.in_progress);
       move_total(collected, view.health.at(static_cast<std::size_t>(content_health::unprotected)),

@@ -148,6 +148,13 @@ status set_rent_limit(const records::reader& state, const owner_id& owner, const
   return {};
 }
 
+status add_instance_budget(const records::reader& state, const instance_id& made, transaction_builder& t) {
+  WEIR_TRY(const auto standard, state.find<rent_budget>(owner_id{new_instance_budget_key}));
+  if (standard)
+    t.put(rent_budget{ffs::owner_of(made), standard->value.limit});
+  return {};
+}
+
 token_amount owner_fees_per_copy(const price_list& prices) {
   return addition_fees(prices, 1) + removal_fees(prices, 1);
 }

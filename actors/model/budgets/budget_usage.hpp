@@ -6,6 +6,9 @@
 
 namespace weir::warm {
 
+/// The owner of the budget that each new FFS instance gets. No instance has this id.
+inline constexpr const char* new_instance_budget_key = "ffs/default";
+
 inline owner_id budget_key(const owner_id& owner) {
   return owner.value.empty() ? node_budget_key : owner;
 }
@@ -18,6 +21,9 @@ result<std::optional<token_amount>> rent_limit_of(const records::reader& state, 
 /// Adds the change to `t`. No `limit` removes the budget, and the empty owner is the node.
 status set_rent_limit(const records::reader& state, const owner_id& owner, const std::optional<token_amount>& limit,
                       transaction_builder& t);
+
+/// Adds the budget of a new FFS instance to `t`, if the node has one for them.
+status add_instance_budget(const records::reader& state, const instance_id& made, transaction_builder& t);
 
 /// What the owners of a new copy are charged for it. No budget stops a removal, so its fee is charged in advance.
 token_amount owner_fees_per_copy(const price_list& prices);

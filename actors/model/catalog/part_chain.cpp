@@ -1,6 +1,7 @@
 #include "actors/model/catalog/part_chain.hpp"
 
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/catalog/described_data.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/grade/copy_grade.hpp"
@@ -136,7 +137,8 @@ part_chain link_parts(std::vector<const known_part*> parts) {
 std::vector<const known_part*> extensible_parts(const catalog_survey& survey) {
   std::vector<const known_part*> usable;
   for (const auto& p : survey.parts)
-    if (p.is_current && p.is_kept && p.copies >= std::max(survey.data_copies, 1U))
+    if (p.is_current && p.is_kept
+        && p.copies >= std::max(survey.data_copies != 0 ? survey.data_copies : survey.own_copies, 1U))
       usable.push_back(&p);
   return usable;
 }
@@ -191,6 +193,7 @@ result<catalog_survey> survey_catalog(const records::reader& state, const archiv
   WEIR_CHECK(state.each<piece>([&](const records::stored<piece>& p) { return (added = add(p.value)).ok(); }));
   if (!added)
     return added.error();
+  WEIR_TRY(survey.own_copies, survey.data_copies == 0 ? copies_of_own_terms(state) : 0U);
   return survey;
 }
 

@@ -33,12 +33,15 @@ struct catalog_survey {
   bool has_pieces = false;
   /// The most that any piece of data is promised, but at most `default_copies`. 0 if no piece has a promise.
   std::uint32_t data_copies = 0;
+  std::uint32_t own_copies = 0; ///< without `data_copies`, the same for the data that has terms of its own
   std::vector<known_part> parts;
   std::vector<catalog_check> foreign;
   std::shared_ptr<seed_addresses> addresses; ///< a cache, so a survey is for one thread at a time
 
   /// The copies that the piece of a part needs.
-  std::uint32_t wanted_copies() const { return data_copies == 0 ? default_copies : data_copies; }
+  std::uint32_t wanted_copies() const {
+    return data_copies != 0 ? data_copies : own_copies != 0 ? own_copies : default_copies;
+  }
 };
 
 result<bool> holds_only_a_marker(const records::reader& state, const piece& p);

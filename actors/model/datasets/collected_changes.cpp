@@ -8,6 +8,13 @@
 
 namespace weir::datasets {
 
+result<bool> can_compare_ctimes(const records::reader& state, const archive_context* archive) {
+  if (archive == nullptr || archive->feature_level == nullptr)
+    return true;
+  WEIR_TRY(const auto level, archive->feature_level(state));
+  return level >= 9;
+}
+
 result<bool> can_collect_changes(const records::reader& state, const archive_context* archive) {
   if (archive == nullptr || archive->feature_level == nullptr)
     return true;
@@ -49,8 +56,7 @@ result<bool> is_worth_collecting(const records::reader& state, const dataset& se
     return replicated.error().code == errc::not_found ? result<bool>{false} : replicated.error();
   const auto& r = replicated->value;
   WEIR_TRY(const auto wanted, parse_criteria(r.criteria));
-  const auto kind = r.storage == storage_choice::warm ? deal_kind::warm : deal_kind::market;
-  WEIR_TRY(const auto ranked, rank_providers(state, wanted, now, kind));
+  WEIR_TRY(const auto ranked, rank_providers(state, wanted, now, kind_of(r.storage)));
   std::vector<std::uint64_t> sizes;
   for (const auto& candidate : ranked)
     if (candidate.known && candidate.record.reachable && candidate.record.min_piece <= set.deal_size)
@@ -61,8 +67,9 @@ result<bool> is_worth_collecting(const records::reader& state, const dataset& se
 }
 
 std::string wait_text(const purchase_wait& wait) {
-  return "Small changes are collected on the node, and go to providers by " + time_text(wait.until.value / 1000)
-         + ". `weir prep flush` sends them now.";
+  return std::string{wait.cars.empty() ? "The index of the newest changes is only on the node, and goes"
+                                       : "Small changes are collected on the node, and go"}
+         + " to providers by " + time_text(wait.until.value / 1000) + ". `weir prep flush` sends them now.";
 }
 
 result<std::vector<generation>> waiting_cars(const records::reader& state, const dataset& set) {

@@ -1,14 +1,17 @@
 #pragma once
 // The rules by which a rescan job collects small changes, so that a night does not buy two pieces of padding.
 //
-// A scan that may wait opens the data set's `wait`. If its changes fill less than half a piece, its one CAR and its
-// index get no deal terms. The next scan with changes packs that CAR's files again with its own, and replaces both.
+// A scan that may wait opens the data set's `wait`. Its index then gets no deal terms, and neither does its one CAR
+// if the changes fill less than half a piece. The next scan with changes replaces the index, and packs the files of
+// that CAR again with its own.
 // When the wait is due, the replication clears it and sets the terms. That needs neither a worker nor the source.
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/encryption/archive_context.hpp"
 
 namespace weir::datasets {
 
+/// Whether all members of a cluster can read the file lists that tell versions apart by their ctime.
+result<bool> can_compare_ctimes(const records::reader& state, const archive_context* archive);
 /// Whether the records can hold a wait and a path list. Not in a cluster with older members.
 result<bool> can_collect_changes(const records::reader& state, const archive_context* archive);
 

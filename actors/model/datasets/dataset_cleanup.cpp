@@ -4,6 +4,7 @@
 #include "actors/model/datasets/dataset_options.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/piece_lists.hpp"
+#include "actors/model/datasets/replaced_contents.hpp"
 
 #include <algorithm>
 #include <map>
@@ -89,6 +90,9 @@ result<transaction_builder> remove_records(const release_permit& permit, const r
     WEIR_TRY(const auto indexes, indexes_of(state, id));
     for (const auto& index : indexes)
       contents.insert(index.id);
+    WEIR_TRY(const auto pruned, pruned_cars_of(state, id));
+    for (const auto& car : pruned)
+      contents.insert(car.id);
     WEIR_TRY(const auto options, state.find<dataset_options>(id));
     if (options)
       t.remove(*options);

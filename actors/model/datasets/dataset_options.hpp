@@ -11,15 +11,28 @@ namespace weir {
 
 /// Key: dataset.
 struct dataset_options {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
+  /// The key of the node's defaults, of which only `fits_deal_size` is used. No data set has this id.
+  static constexpr const char* node_default = "/node";
   std::string dataset;
   bool preserve_mode = false, preserve_mtime = false;
   std::uint64_t piece_size = 0;                              ///< smaller pieces are padded to it; 0 for no padding
   encryption_choice encryption = encryption_choice::inherit; ///< decided at creation: only `on` encrypts
+  storage_choice storage = storage_choice::inherit;          ///< the default of its replication
+  bool fits_deal_size = false;                               ///< the default deal size is one that the providers take
+
+  // As for a backup.
+  std::vector<std::string> exclude{};
+  bool deletes_excluded = false, ignores_ctime = false;
+
+  std::uint32_t prune_scan = 0; ///< the last scan that takes the unneeded CARs out, instead of reading the source
+  /// The indexes that were replicated then. The CARs that were taken out stay for as long as one of these is.
+  std::vector<content_id> indexes_before_prune{};
 
   bool is_encrypted() const { return encryption == encryption_choice::on; }
   bool is_default() const {
-    return !preserve_mode && !preserve_mtime && piece_size == 0 && encryption == encryption_choice::inherit;
+    return !preserve_mode && !preserve_mtime && piece_size == 0 && encryption == encryption_choice::inherit
+           && storage == storage_choice::inherit && exclude.empty() && !ignores_ctime;
   }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -28,6 +41,13 @@ struct dataset_options {
     v("preserveMtime", s.preserve_mtime);
     v("pieceSize", s.piece_size);
     v("encryption", s.encryption, 2);
+    v("storage", s.storage, 3);
+    v("fitDealSize", s.fits_deal_size, 3);
+    v("exclude", s.exclude, 3);
+    v("deleteExcluded", s.deletes_excluded, 3);
+    v("ignoreCtime", s.ignores_ctime, 3);
+    v("pruneScan", s.prune_scan, 3);
+    v("indexesBeforePrune", s.indexes_before_prune, 3);
   }
 };
 

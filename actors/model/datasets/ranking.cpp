@@ -98,6 +98,14 @@ std::vector<metric> own_results(const provider& p, epoch now) {
           {"success_rate", rate_text(p.deals_made, failed)}};
 }
 
+std::optional<deal_kind> kind_of_named_providers(const criteria& wanted) {
+  std::set<deal_kind> kinds;
+  for (const auto& text : wanted.named_providers())
+    if (const auto id = filecoin::parse_address(text))
+      kinds.insert(id->kind() == address::protocol::id ? deal_kind::market : deal_kind::warm);
+  return kinds.size() == 1 && wanted.requires_named_provider() ? std::optional{*kinds.begin()} : std::nullopt;
+}
+
 result<std::vector<ranked_provider>> rank_providers(const records::reader& state, const criteria& wanted, epoch now,
                                                     deal_kind kind) {
   std::map<std::pair<std::uint64_t, address>, ranked_provider> all;

@@ -7,6 +7,7 @@
 #include "storage/records/reader.hpp"
 
 #include <map>
+#include <optional>
 #include <set>
 
 namespace weir::datasets {
@@ -23,6 +24,13 @@ std::vector<metric> own_results(const provider& p, epoch now);
 
 /// Returns a block of the feed that this node publishes. `entry` is "head" or the CID of an entry. errc::not_found.
 result<std::string> read_own_feed(const records::reader& state, const std::string& entry);
+
+inline deal_kind kind_of(storage_choice choice) {
+  return choice == storage_choice::warm ? deal_kind::warm : deal_kind::market;
+}
+
+/// The kind of the providers that the criteria name, if they all have one, and no other provider can match.
+std::optional<deal_kind> kind_of_named_providers(const criteria& wanted);
 
 struct ranked_provider {
   provider record; ///< only `id` is set unless it is `known`

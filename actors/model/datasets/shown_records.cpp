@@ -9,8 +9,9 @@ shown_records shown_dataset_records() {
                             "problem scan scanned generations generated files bytes bytesGenerated skipped index",
                             "active paused failed completed removed"},
                            allow::reader, shown::to_owner),
-      show_fields<dataset_options>({"dataset preserveMode preserveMtime pieceSize encryption"}, allow::reader,
-                                   shown::to_owner_of<dataset>),
+      show_fields<dataset_options>(
+          {"dataset preserveMode preserveMtime pieceSize encryption storage exclude deleteExcluded ignoreCtime"},
+          allow::reader, shown::to_owner_of<dataset>),
       show_fields<generation>({"dataset index scan files bytes problem root piece pieceSize carSize"}, allow::reader,
                               shown::to_owner_of<dataset>),
       show_fields<skipped_path>({"dataset path reason"}, allow::reader, shown::to_owner_of<dataset>),

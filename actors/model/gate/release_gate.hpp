@@ -130,6 +130,11 @@ public:
   /// Ending the replication of an index that a rescan has replaced. `indexes` are all those of its data set.
   result<release_decision> replaced_index(const content_id& id, std::span<const content_id> indexes,
                                           const catalog_evidence& catalog) const;
+  /// Removing a CAR that `weir prep prune` has taken out of its data set. The arguments are those of `replaced_index`.
+  result<release_decision> pruned_car(const content_id& id, std::span<const content_id> indexes,
+                                      const catalog_evidence& catalog) const;
+  /// The same for a CAR that no replication has. Ask only in the transaction that takes it out.
+  result<release_decision> unreplicated_car(const content_id& id) const;
   /// Removing the marker of a part of the catalog. `replacements` are the pieces of the current, retrievable chain.
   result<release_decision> replaced_marker(const content_id& id, bool is_obsolete,
                                            std::span<const cid> replacements) const;

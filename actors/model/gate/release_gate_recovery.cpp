@@ -2,6 +2,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
+#include "actors/model/datasets/replaced_contents.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/plan.hpp"
@@ -122,6 +123,55 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
               lacks_copies ? "The new index of " + set->value.name + " and its new CARs have fewer sound copies."
                            : "A recovery would need this index of " + set->value.name
                                  + ", because no retrievable part of the catalog names a newer one.");
+}
+
+// The CAR's `dataset_content` is written again when it is taken out, so its revision tells whether a part of the
+// catalog knows that.
+result<release_decision> release_gate::pruned_car(const content_id& id, std::span<const content_id> indexes,
+                                                  const catalog_evidence& catalog) const {
+  constexpr const char* kind = "content";
+  WEIR_TRY(const auto car, state_.get<content>(id));
+  WEIR_TRY(const auto mark, state_.get<dataset_content>(id));
+  WEIR_TRY(const auto set, state_.find<dataset>(mark.value.dataset));
+  WEIR_TRY(const bool is_pruned, datasets::is_replaced_content(state_, car.value));
+  if (!set || !is_pruned || car.value.state == content_state::removed)
+    return keep(kind, id.value);
+  const auto& name = set->value.name;
+  WEIR_TRY(const auto has, replicated_copies_of(state_, id, env_.clock->now()));
+  if (car.value.terms.round.empty())
+    return allow(kind, id.value, release_reason::unwanted);
+  if (set->value.state != dataset_state::completed) // the scan may give the same CAR again
+    return hold(kind, id.value, "The data set " + name + " is being scanned.");
+  if (!env_.is_chain_current())
+    return hold(kind, id.value, awaits_current_chain);
+  if (is_node_paused(state_))
+    return hold(kind, id.value, awaits_resume);
+  WEIR_TRY(const auto options, datasets::options_of(state_, set->value.id));
+  bool has_successor = has.live == 0;
+  for (const auto& other : indexes) {
+    WEIR_TRY(const auto index, state_.get<content>(other));
+    if (index.value.terms.round.empty())
+      continue;
+    if (std::ranges::count(options.indexes_before_prune, other) > 0)
+      return hold(kind, id.value, "An earlier index of " + name + " that is still replicated may need this CAR.");
+    const auto copies = std::min({has.live, std::max(car.value.copies, 1U), std::max(index.value.copies, 1U)});
+    WEIR_TRY(const bool is_as_safe,
+             is_index_as_safe(state_, set->value.id, car.value, index.value, copies, env_.clock->now()));
+    has_successor = has_successor || is_as_safe;
+  }
+  if (!has_successor)
+    return hold(kind, id.value, "The index of " + name + " and its newer CARs have fewer sound copies.");
+  const bool may_be_in_catalog = catalog.is_on || (catalog.newest.exists() && car.value.created <= catalog.newest.time);
+  if (may_be_in_catalog && !(catalog.is_current && mark.rev <= catalog.newest.through))
+    return hold(kind, id.value,
+                "A recovery would expect this CAR of " + name + ", until the catalog has a newer part.");
+  return allow(kind, id.value, release_reason::unwanted);
+}
+
+result<release_decision> release_gate::unreplicated_car(const content_id& id) const {
+  WEIR_TRY(const auto car, state_.get<content>(id));
+  return car.value.terms.round.empty() ? unless_damaged(env_, release_permit{release_reason::unwanted})
+                                       : release_decision{};
 }
 
 result<release_decision> release_gate::replaced_marker(const content_id& id, bool is_obsolete,

@@ -5,6 +5,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
+#include "actors/model/datasets/replaced_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -141,7 +142,8 @@ struct rolling {
   bool is_only_in_piece(const content& c, const content_places& places) const {
     const auto mark = datasets::managed_content(state, c.id).value_or({});
     return mark && state.get<dataset>(mark->dataset) && !places.parts.empty()
-           && !datasets::has_working_source(state, places.parts[0].piece);
+           && !datasets::has_working_source(state, places.parts[0].piece)
+           && !datasets::is_replaced_content(state, c).value_or(false);
   }
 
   result<bool> is_lost(const content& c, const content_places& places) {

@@ -3,6 +3,7 @@
 #include "actors/model/contents/wrong_clock.hpp"
 #include "actors/model/queue/daily_time.hpp"
 #include "messages/support/retry.hpp"
+#include "storage/import/saved_patterns.hpp"
 #include "storage/records/content_groups.hpp"
 #include "storage/records/transaction_batch.hpp"
 
@@ -65,18 +66,6 @@ std::int64_t max_lead_ms(const queue_job& job) {
   return job.trigger == "source" ? source_retry_ms : 0;
 }
 
-status check_excludes(const std::vector<std::string>& patterns) {
-  constexpr std::size_t max_patterns = 4096, max_pattern_size = 1024, max_total_size = 256 << 10;
-  std::size_t total = 0, longest = 0;
-  for (const auto& pattern : patterns) {
-    total += pattern.size();
-    longest = std::max(longest, pattern.size());
-  }
-  if (patterns.size() > max_patterns || longest > max_pattern_size || total > max_total_size)
-    return fail(errc::invalid_argument, "`exclude` can have 4096 patterns of up to 1024 bytes, and 256 KiB in all.");
-  return {};
-}
-
 status check_kind_settings(const job_settings& s) {
   const bool has_source = s.kind == "pin" || s.kind == "folder" || s.kind == "rescan";
   for (const auto& [name, given, allowed] :
@@ -86,11 +75,11 @@ status check_kind_settings(const job_settings& s) {
         {"olderThan", s.older_than != 0, s.kind == "offload"},
         {"minSize", s.min_size != 0, s.kind == "offload"},
         {"repair", s.repair, s.kind == "check"},
-        {"exclude", !s.exclude.empty(), s.kind == "folder"},
+        {"exclude", !s.exclude.empty(), s.kind == "folder" || s.kind == "rescan"},
         {"links", s.links, s.kind == "folder"},
         {"folders", s.folders, s.kind == "folder"},
         {"delete", s.deletes, s.kind == "folder" || s.kind == "rescan"},
-        {"deleteExcluded", s.delete_excluded, s.kind == "folder"},
+        {"deleteExcluded", s.delete_excluded, s.kind == "folder" || s.kind == "rescan"},
         {"excludeCaches", s.exclude_caches, s.kind == "folder"},
         {"oneFileSystem", s.one_file_system, s.kind == "folder"},
         {"noWatch", s.no_watch, s.kind == "folder"},
@@ -114,7 +103,7 @@ status check_kind_settings(const job_settings& s) {
                 s.on);
   if (s.kind == "backup" && !s.target.empty() && !s.target.starts_with('/'))
     return fail(errc::invalid_argument, "`target` must be an absolute path.", s.target);
-  return check_excludes(s.exclude);
+  return check_saved_patterns(s.exclude);
 }
 
 /// Adds the alert if `t`, which ends a run, makes the job's failure a lasting one, and its end likewise.

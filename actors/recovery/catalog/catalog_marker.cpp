@@ -2,6 +2,7 @@
 
 #include "actors/model/buckets/rules.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/catalog/described_data.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
@@ -34,14 +35,18 @@ result<content> store_marker_block(block_ledger& ledger, const content_id& id, s
 }
 
 result<transaction_builder> record_marker(const domain& d, const records::reader& state, content marker,
-                                          const bucket_id& id) {
+                                          const bucket_id& id, bool has_bucket_data) {
   using records::fact;
   const auto now = marker.created_at;
   auto b = new_bucket({catalog_owner, marker.bucket_name, 0, 1}, {}, id, now, marker.created);
   b.encryption = encryption_choice::on;
   WEIR_TRY(const auto settings, effective_archive_settings(state, d.archive.get()));
-  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, d.archive.get(), settings.catalog_storage));
-  if (is_warm) {
+  WEIR_TRY(const bool is_warm_node, warm::resolves_to_warm(state, d.archive.get(), storage_choice::inherit));
+  WEIR_TRY(const auto terms,
+           terms_of_marker(state, settings.catalog_storage, is_warm_node, has_bucket_data, marker.copies, now));
+  b.providers.only = marker.providers.only = terms.providers;
+  b.allow_padding = marker.allow_padding = terms.allows_padding;
+  if (terms.is_warm) {
     b.providers.storage = marker.providers.storage = storage_choice::warm;
     marker.copies = std::min(marker.copies, default_warm_copies);
   }

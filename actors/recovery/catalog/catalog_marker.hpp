@@ -14,9 +14,9 @@ inline constexpr const char* base_marker_bucket = "weir-catalog-base";
 result<content> store_marker_block(block_ledger& ledger, const content_id& id, std::uint32_t copies, epoch now,
                                    unix_ms time);
 
-/// Records the marker and its bucket, unless it exists.
+/// Records the marker and its bucket, unless it exists. For `has_bucket_data`, see `terms_of_marker`.
 result<transaction_builder> record_marker(const domain& d, const records::reader& state, content marker,
-                                          const bucket_id& id);
+                                          const bucket_id& id, bool has_bucket_data);
 
 /// Its deals run until they end, and are not renewed.
 result<transaction_builder> remove_marker(const release_permit& permit, const records::reader& state,

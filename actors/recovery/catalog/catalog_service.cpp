@@ -269,6 +269,7 @@ private:
       payers_.clear();
     }
     reviewed_at_ = review.at;
+    has_bucket_data_ = review.survey.data_copies != 0;
     const bool lacks_nothing = !review.current.empty() && find_rival(review.survey, review.current) == nullptr
                                && review.unchanged_until >= requested_through_;
     if (lacks_nothing)
@@ -321,7 +322,7 @@ private:
   task<nothing> commit_marker(const content& marker, const bucket_id& place,
                               const std::vector<warm::fee_charge>& charges) const {
     return commit([this, marker, place, charges](const records::reader& state) {
-      auto t = record_marker(env(), state, marker, place);
+      auto t = record_marker(env(), state, marker, place, has_bucket_data_);
       for (const auto& charge : charges)
         if (t && !t->empty() && !charge.amount.zero())
           t->put(charge);
@@ -367,7 +368,7 @@ private:
   journal_moment last_epoch_; ///< the end of the epoch before the last tick, which dates the changes made in it
   epoch ticked_at_ = no_epoch;
   epoch renewed_until_ = no_epoch; ///< the last end of a deal that renews data
-  bool has_read_renewals_ = false;
+  bool has_read_renewals_ = false, has_bucket_data_ = false;
   revision requested_through_; ///< 0, or the head at a request to write that has no marker yet
   revision wanted_through_;    ///< 0, or a revision that a run needs in a part
   std::set<owner_id> payers_;  ///< of the piece for `wanted_through_`

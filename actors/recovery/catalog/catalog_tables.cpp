@@ -377,6 +377,23 @@ bool collects_changes(const committed& t) {
          });
 }
 
+/// Whether the mutation buys or pads a CAR of a data set whose index waits. The CAR is of no use to a recovery without
+/// that index, whose purchase counts.
+result<bool> precedes_waiting_index(const records::record_store& store, const records::reader& newest,
+                                    const committed& t, const mutation& m) {
+  using enum table_id;
+  if (m.table != contents && m.table != pieces && m.table != placements && m.table != generations)
+    return false;
+  const auto written = std::ranges::find(t.mutations, contents, &mutation::table);
+  const auto id = written == t.mutations.end() ? std::nullopt : records::decode_key<content_id>(written->key);
+  WEIR_TRY(const auto mark, id ? newest.find<dataset_content>(*id) : std::optional<records::stored<dataset_content>>{});
+  if (!mark)
+    return false;
+  WEIR_TRY(const auto then, store.view_at(t.rev));
+  WEIR_TRY(const auto set, then->find<dataset>(mark->value.dataset));
+  return set && set->value.wait.is_open() && set->value.state != dataset_state::removed;
+}
+
 } // namespace
 
 bool is_in_catalog(table_id table) {
@@ -397,9 +414,12 @@ result<bool> has_counted_change(const records::record_store& store, const record
     return false;
   change_counter counter{store, newest, transaction};
   const bool is_packing = packs_groups(transaction);
-  for (const auto& m : transaction.mutations)
-    if (auto counts = is_packing && m.table == table_id::contents ? false : counter.counts(m); !counts || *counts)
-      return counts;
+  for (const auto& m : transaction.mutations) {
+    WEIR_TRY(const bool counts, is_packing&& m.table == table_id::contents ? false : counter.counts(m));
+    WEIR_TRY(const bool waits, counts ? precedes_waiting_index(store, newest, transaction, m) : false);
+    if (counts && !waits)
+      return true;
+  }
   return false;
 }
 

@@ -285,7 +285,7 @@ public:
     if (!settings.catalog || is_restored)
       return optional_part{};
     WEIR_TRY(const auto facts, examine_carrier(*state, carrier));
-    if (facts.has_own_providers)
+    if (facts.has_own_providers && !facts.is_marker)
       return optional_part{};
     auto part = write_part(*store, *state, carrier, facts);
     if (part || facts.is_marker || part.error().code == errc::cancelled)

@@ -3,6 +3,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/model/datasets/replaced_contents.hpp"
 #include "actors/model/lifecycle/rollup_records.hpp"
 #include "actors/recovery/rebuild/deal_adoption.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
@@ -27,11 +28,12 @@ public:
     WEIR_TRY(auto places, places_of(state, before.id));
     if (places.old && !c_.is_stored(places.parts))
       WEIR_CHECK(undo_repacking(state, after, places));
-    if (after.owner != catalog_owner) {
+    WEIR_TRY(const bool is_replaced, datasets::is_replaced_content(state, before));
+    if (after.owner != catalog_owner && !is_replaced) {
       if (!is_complete(places.parts))
         give_up(after, places.parts);
       count(after, c_.is_stored(places.parts));
-    } else if (!c_.is_stored(places.parts)) { // the marker of a part that never reached a provider
+    } else if (!c_.is_stored(places.parts)) { // bookkeeping that never reached a provider, or was given up
       reach(after, content_state::removed, c_.chain.head, c_.chain.time);
     }
     if (!records::same_shared_part(before, after))

@@ -778,6 +778,22 @@ public:
   template <class Fill = no_parameters>
   auto datasets_rescan(Fill fill = {}) { return call(api().getDatasets().rescanRequest(), fill); }
 
+  /// Read the source of a data set from another place.
+  template <class Fill = no_parameters>
+  auto datasets_move(Fill fill = {}) { return call(api().getDatasets().moveRequest(), fill); }
+
+  /// Give up the CARs that no kept path needs.
+  template <class Fill = no_parameters>
+  auto datasets_prune(Fill fill = {}) { return call(api().getDatasets().pruneRequest(), fill); }
+
+  /// Show the kind of storage and the deal size that a new data set would get.
+  template <class Fill = no_parameters>
+  auto datasets_defaults_get(Fill fill = {}) { return call(api().getDatasets().defaultsGetRequest(), fill); }
+
+  /// Change the default deal size of new data sets.
+  template <class Fill = no_parameters>
+  auto datasets_defaults_set(Fill fill = {}) { return call(api().getDatasets().defaultsSetRequest(), fill); }
+
   /// Send the small changes that a rescan job has collected to providers now.
   template <class Fill = no_parameters>
   auto datasets_flush(Fill fill = {}) { return call(api().getDatasets().flushRequest(), fill); }
@@ -1034,7 +1050,7 @@ public:
   template <class Fill = no_parameters>
   auto ffs_instances_remove(Fill fill = {}) { return call(api().getFfs().instancesRemoveRequest(), fill); }
 
-  /// List the usage of instances that have a quota.
+  /// List the usage of instances that have a quota, or costs or a budget in warm storage.
   template <class Fill = no_parameters>
   auto ffs_usage(Fill fill = {}) { return call(api().getFfs().usageRequest(), fill); }
 

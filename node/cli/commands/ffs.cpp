@@ -1,6 +1,7 @@
 // ffs create, ls, show, limit, usage, rm: instances; ffs token new, ls, rm: their tokens.
 #include "node/cli/commands/credential_output.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
+#include "node/cli/commands/warm.hpp"
 
 namespace weir::cli {
 
@@ -15,6 +16,13 @@ column usage_column(const char* heading, const std::string& member, const std::s
           }};
 }
 
+std::string warm_cost_of(const json::value& instance) {
+  const auto& warm = instance["warm"];
+  if (!warm.is_object())
+    return {};
+  return usdfc_of(warm["used"]) + (warm.has("limit") ? " of " + usdfc_of(warm["limit"]) : "");
+}
+
 result<int> rm_instance(context& c, const api_request& request) {
   const auto instance = c.node().get(request.path + "?usage=1");
   if (!instance && c.given().has("dry-run"))
@@ -24,14 +32,15 @@ result<int> rm_instance(context& c, const api_request& request) {
   // An instance whose deletion was interrupted may no longer show these.
   for (const char* list : {"/cids", "/tokens", "/webhooks", "/deals", "/wallets"})
     (void)c.node().each(request.path + list, {}, [&](const json::value& item) {
-      counts[list] += !item.has("provider") || item["state"].text == "active" ? 1 : 0;
+      const auto* const key = item["kind"].text == "warm" ? "warm" : list;
+      counts[key] += !item.has("provider") || item["state"].text == "active" ? 1 : 0;
       if (item.has("addr") && (item["balance"].text != "0" || item["escrow"].text != "0"))
         left.push_back(fill("address {addr} with {balance:fil} and {escrow:fil} in escrow. `weir wallet ls --all` "
                             "lists it, and `weir wallet send --wallet {addr}` moves the funds",
                             item));
       return true;
     });
-  left.push_back(counted(counts["/deals"], "active deal") + "; deals run until they expire");
+  left.push_back(copies_left_text(counts["/deals"], counts["warm"]));
   if (!c.given().has("dry-run"))
     WEIR_CHECK(request.send(c));
   return report_removal(c, c.argument(0),
@@ -42,6 +51,15 @@ result<int> rm_instance(context& c, const api_request& request) {
 }
 
 } // namespace
+
+std::string copies_left_text(std::uint64_t deals, std::uint64_t warm_copies) {
+  const auto of_market = counted(deals, "active deal") + "; deals run until they expire";
+  if (warm_copies == 0)
+    return of_market;
+  return (deals == 0 ? "" : of_market + ", and ") + std::to_string(warm_copies)
+         + (warm_copies == 1 ? " warm copy" : " warm copies")
+         + " until the node has removed them, which ends their rent";
+}
 
 std::vector<command> ffs_commands() {
   std::vector<command> all{
@@ -69,7 +87,8 @@ std::vector<command> ffs_commands() {
                             {"NAME", "{name}"},
                             usage_column("BYTES", "bytes", ":size"),
                             usage_column("JOBS", "jobs"),
-                            usage_column("SPEND", "spend", ":fil")})),
+                            usage_column("SPEND", "spend", ":fil"),
+                            {"WARM A MONTH", warm_cost_of}})),
       api_command(
           "ffs ls", "ffs.instances.list search=q", "",
           as_table({{"ID", "{id}"},

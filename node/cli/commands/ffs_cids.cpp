@@ -11,8 +11,10 @@ namespace weir::cli {
 
 namespace {
 
-std::uint64_t active_deals(const json::value& entry) {
-  return std::ranges::count(entry["proposals"].items, "active", [](const json::value& d) { return d["state"].text; });
+std::uint64_t active_deals(const json::value& entry, bool is_warm) {
+  return std::ranges::count_if(entry["proposals"].items, [is_warm](const json::value& d) {
+    return d["state"].text == "active" && (d["kind"].text == "warm") == is_warm;
+  });
 }
 
 /// For `ffs remove` and `ffs replace`.
@@ -20,10 +22,10 @@ result<int> remove_cid(context& c, const api_request& request) {
   const bool dry_run = c.given().has("dry-run"), replaces = request.verb == "POST";
   const auto entry = c.node().get(cid_path(c)); // a token may store without reading
   std::vector<std::string> left;
-  if (entry)
-    left.push_back(counted(active_deals(*entry), "active deal") + "; deals run until they expire");
-  else if (dry_run)
+  if (!entry && dry_run)
     return entry.error();
+  if (entry && ((*entry)["storage"].text != "warm" || active_deals(*entry, false) + active_deals(*entry, true) > 0))
+    left.push_back(copies_left_text(active_deals(*entry, false), active_deals(*entry, true)));
   if (dry_run && !replaces && !fill("{config.hot.enabled:yes}{config.cold.enabled:yes}", *entry).empty())
     return fail(
         errc::precondition,
@@ -48,9 +50,10 @@ void print_cid_summary(context& c, const json::value& e) {
   c.line("  verdict  " + verdict_text(e));
   c.line("  hot      " + fill(e["hot"]["enabled"].boolean() ? "{size:size} in layer {layer}" : "not stored", e["hot"])
          + desired("hot"));
-  c.line("  cold     " + counted(active_deals(e), "active deal")
+  c.line("  cold     " + counted(active_deals(e, false) + active_deals(e, true), "active deal")
          + (cold["enabled"].boolean() ? fill(", {repFactor} wanted", cold) : desired("cold")));
-  c.line(fill("  renew    {cold.renew:yesno}", wanted));
+  c.line(e["storage"].text == "warm" ? "  storage  warm, which is rented and needs no renewal"
+                                     : fill("  renew    {cold.renew:yesno}", wanted));
   c.line(fill("  repair   {repairable:yesno}", wanted));
   for (const auto& id : std::set{e["running"].text, e["queued"].text, e["latest"].text})
     if (const auto job = id.empty() ? fail(errc::not_found) : c.node().get(instance_path(c) + "/jobs/" + coded(id)))

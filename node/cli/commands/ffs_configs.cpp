@@ -42,6 +42,11 @@ void say_when_it_ends(context& c, const std::string& path) {
     return;
   const auto& wanted = (*entry)["config"];
   const auto& cold = wanted["cold"];
+  if (entry->has("storageNote"))
+    return c.note((*entry)["storageNote"].text
+                  + (wanted["repairable"].boolean() || cold["sharePiece"].boolean()
+                         ? ""
+                         : " A copy that is lost is replaced only with --set repairable=true."));
   bool ends = cold["enabled"].boolean() && !cold["renew"].boolean() && !cold["sharePiece"].boolean();
   auto epochs = cold["dealStartOffset"].i64().value_or(0) + cold["dealMinDuration"].i64().value_or(0);
   if (ends && !wanted["repairable"].boolean())

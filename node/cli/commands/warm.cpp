@@ -54,6 +54,8 @@ void print_warm_account(context& c, const json::value& a) {
   for (const auto& b : a["budgets"].items)
     c.line("budget      " + usdfc_of(b["used"]) + " of " + usdfc_of(b["limit"]) + " a month"
            + (b["owner"].text.empty() ? "" : " for " + b["owner"].text));
+  if (a.has("newInstanceBudget"))
+    c.line("budget      " + usdfc_of(a["newInstanceBudget"]) + " a month for each new FFS instance");
   if (a["problem"]["code"].text != "none")
     c.line("problem     " + a["problem"]["message"].text);
   if (!a["sets"].items.empty())

@@ -8,6 +8,9 @@ std::vector<command> preparation_commands();
 std::vector<command> mount_commands();
 std::vector<command> replication_commands();
 
+/// Names the newest safe scan in the details of a data set. Empty if there is none.
+std::string safe_scan_text(const json::value& set);
+
 /// The settings in the file of --config; none without that option.
 result<std::map<std::string, std::string>> read_configuration(context& c);
 /// Gives each command the option --config, with which it finds the node at `service` of [connection].

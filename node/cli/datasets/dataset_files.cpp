@@ -11,21 +11,24 @@ namespace {
 
 class files_of_node : public dataset_files {
 public:
-  files_of_node(const client& node, std::string route, std::string provider, std::string from = {})
-      : node_{node}, route_{std::move(route)}, provider_{std::move(provider)}, from_{std::move(from)} {}
+  files_of_node(const client& node, std::string route, std::string provider, std::string from = {},
+                bool with_verdicts = false)
+      : node_{node}, route_{std::move(route)}, provider_{std::move(provider)}, from_{std::move(from)},
+        verdicts_(with_verdicts ? "1" : "") {}
 
   std::unique_ptr<dataset_files> clone() const override {
-    return std::make_unique<files_of_node>(node_, route_, provider_, from_);
+    return std::make_unique<files_of_node>(node_, route_, provider_, from_, !verdicts_.empty());
   }
 
   result<dataset_file> find(const std::string& path) override {
-    WEIR_TRY(const auto entry, node_.get(route_ + "/entry" + query_text({{"path", path}})));
+    WEIR_TRY(const auto entry, node_.get(route_ + "/entry" + query_text({{"path", path}, {"verdicts", verdicts_}})));
     return file_from(entry);
   }
 
   status list(const std::string& folder, bool recursive, const visitor& visit) override {
     status visited;
-    WEIR_CHECK(node_.each(route_ + "/files", {{"path", folder}, {"recursive", recursive ? "1" : ""}},
+    WEIR_CHECK(node_.each(route_ + "/files",
+                          {{"path", folder}, {"recursive", recursive ? "1" : ""}, {"verdicts", verdicts_}},
                           [&](const json::value& entry) {
                             visited = visit(file_from(entry));
                             return visited.ok();
@@ -59,18 +62,20 @@ private:
       file.attributes.mode = static_cast<std::uint32_t>(*mode);
     if (const auto seconds = entry["mtime"].i64())
       file.attributes.mtime = {*seconds, static_cast<std::uint32_t>(entry["mtimeNanos"].u64().value_or(0))};
+    file.verdict = entry["verdict"].text;
     return file;
   }
 
   client node_;
-  std::string route_, provider_, from_;
+  std::string route_, provider_, from_, verdicts_;
 };
 
 } // namespace
 
 std::unique_ptr<dataset_files> open_node_files(const client& node, const std::string& route,
-                                               const std::string& provider, const std::string& from) {
-  return std::make_unique<files_of_node>(node, route, provider, from);
+                                               const std::string& provider, const std::string& from,
+                                               bool with_verdicts) {
+  return std::make_unique<files_of_node>(node, route, provider, from, with_verdicts);
 }
 
 std::vector<std::string> chosen_providers(const context& c) {

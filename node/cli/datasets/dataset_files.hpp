@@ -15,6 +15,7 @@ struct dataset_file {
   std::uint64_t size = 0;
   std::string target; ///< of a symbolic link, escaped too
   unixfs::attributes attributes{};
+  std::string verdict{}; ///< if the node was asked for it
 };
 
 /// For one thread at a time.
@@ -51,7 +52,8 @@ status write_dataset(context& c, dataset_files& files, const std::filesystem::pa
 
 /// The data set at /datasets/ID of a node. `provider` and `from` limit the sources, unless they are empty.
 std::unique_ptr<dataset_files> open_node_files(const client& node, const std::string& route,
-                                               const std::string& provider, const std::string& from);
+                                               const std::string& provider, const std::string& from,
+                                               bool with_verdicts = false);
 
 /// The values of --provider, which may be repeated or separated by commas.
 std::vector<std::string> chosen_providers(const context& c);

@@ -51,6 +51,7 @@ private:
   tree_entry convert(const dataset_file& found, std::string path) const {
     tree_entry entry{std::move(path), found.type == "dir" ? entry_type::folder : entry_type::file, found.size,
                      found.attributes, found.path};
+    entry.verdict = found.verdict;
     if (!batch_dataset().empty())
       entry.batch_name = found.path;
     if (found.type == "symlink") {

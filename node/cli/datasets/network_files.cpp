@@ -86,7 +86,10 @@ private:
     const http::client_request request{.url = "/ipfs/" + id.text() + "?format=raw",
                                        .fields = {{"Accept", "application/vnd.ipld.raw"}},
                                        .max_body = max_block_size};
-    auto block = from_holders(shared_->index, request, verify);
+    bool not_found = false;
+    auto block = from_holders(shared_->index, request, verify, &not_found);
+    if (!block && not_found && id == shared_->index)
+      block.error().message += " A warm provider serves the index only of a data set that was prepared with --public.";
     WEIR_TRY(out, block || id == shared_->index || !shared_->only.empty() ? std::move(block)
                                                                           : from_holders(id, request, verify));
     return {};

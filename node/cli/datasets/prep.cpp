@@ -2,8 +2,10 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/cid.hpp"
 #include "messages/types/units.hpp"
+#include "node/cli/commands/add_tree.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/encryption.hpp"
+#include "node/cli/commands/path_filter.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/output.hpp"
@@ -43,12 +45,20 @@ void print_status(context& c, const json::value& set) {
   c.line("state    " + state_of(set));
   if (set.has("verdict"))
     c.line("verdict  " + verdict_text(set));
+  if (set.has("safeScan"))
+    c.line("safe     " + safe_scan_text(set));
   if (!set["risk"]["message"].text.empty())
     c.line(fill("cause    {risk.message}", set));
   if (set["problem"]["code"].text != "none")
     c.line(fill("problem  {problem.message}", set));
   c.line(fill("files    {files}, {bytes:size}", set));
   c.line("CARs     " + cars_of(set) + fill(", for deals of {dealSize:size}", set));
+  if (set.has("storage"))
+    c.line(fill("storage  {storage}", set));
+  if (!set["exclude"].items.empty())
+    c.line(fill("exclude  {exclude:list}", set));
+  if (set["prunedCars"].u64().value_or(0) > 0)
+    c.line(fill("pruned   {prunedCars} CARs are still kept; `weir store held` says why", set));
   if (set.has("waiting"))
     c.line(std::string{"waiting  "}
            + (set["waiting"]["files"].text == "0"
@@ -115,15 +125,42 @@ void note_fuller_cars(context& c, const json::value& set) {
          + std::to_string(((fuller - min_size) * 100 + fuller / 2) / fuller) + " % of the cost, and split more files.");
 }
 
+/// Asks what the request would get, and warns before the node reads the source. Returns the kind of storage. A node of
+/// an earlier release does not say, and the request itself reports an invalid size.
+std::string check_deal_size(context& c, const api_request& request) {
+  query sizes;
+  for (const char* field : {"owner", "storage", "dealSize", "minSize", "maxSize", "pieceSize"})
+    sizes.emplace_back(field, request.body[field].text);
+  const auto found = c.node().get("/dataset-defaults" + query_text(sizes)).value_or({});
+  if (found.has("warning"))
+    c.note("warning: " + found["warning"].text);
+  return found["storage"].text;
+}
+
+/// The node saves the patterns, so the command reads the ignore files and expands the variables.
+status list_excludes(context& c, api_request& request) {
+  if (!c.given().has("exclude") && !c.given().has("ignore-file"))
+    return {};
+  auto& list = member_at(request.body, "exclude") = {json::value::kind::array};
+  return each_exclude_pattern(c, [&list](std::string_view pattern) {
+    if (!pattern.starts_with('#'))
+      list.items.push_back(json_string(expand_pattern(pattern)));
+    return status{};
+  });
+}
+
 /// Prints `accepted`, or the status if that is empty. With --watch, follows the preparation instead.
 api_output then_watch(std::string accepted, bool is_new = false) {
   return [accepted = std::move(accepted), is_new](context& c, api_request request) -> result<int> {
-    if (std::error_code code; !c.given().get("path").empty() && !c.given().get("path").starts_with("s3://"))
-      member_at(request.body, "path") = json_string(std::filesystem::absolute(c.given().get("path"), code).string());
+    const auto path = std::as_const(request.body)["path"].text;
+    if (std::error_code code; !path.empty() && !path.starts_with("s3://"))
+      member_at(request.body, "path") = json_string(std::filesystem::absolute(path, code).string());
+    WEIR_CHECK(list_excludes(c, request));
+    const bool pays_padding = is_new && check_deal_size(c, request) != "warm";
     WEIR_TRY(const auto set, request.send(c));
     if (!c.json() && !accepted.empty())
       c.line(fill(accepted, set));
-    if (!c.json() && is_new)
+    if (!c.json() && pays_padding)
       note_fuller_cars(c, set);
     if (c.given().has("watch"))
       return watch(c, set["id"].text);
@@ -241,17 +278,36 @@ result<int> piece_list(context& c) {
   return 0;
 }
 
+result<int> defaults(context& c, const api_request& request) {
+  if (c.given().has("fit-deal-size"))
+    WEIR_CHECK(request.send(c));
+  return as_fields(c, {"GET", request.path, {}, {}});
+}
+
 } // namespace prep_commands
+
+std::string safe_scan_text(const json::value& set) {
+  const auto& scan = set["safeScan"];
+  if (!scan.is_object())
+    return {};
+  return fill(scan["current"].boolean() ? "as of the newest scan, unchanged since {time:minute}"
+                                        : "as of the scan of {time:minute}, /ipfs/{index}",
+              scan);
+}
 
 std::vector<command> preparation_commands() {
   namespace prep = prep_commands;
   const option watch{"watch", "", "show progress until the preparation ends", false, {}, not_sent};
+  const option new_excludes{
+      "exclude", "PATTERN", "leave out the paths that match, instead of the saved patterns; '' saves none",
+      true,      {},        not_sent};
   const std::vector<column> entry_columns{{"TYPE", "{type}"}, {"SIZE", "{size:size}"}, {"PATH", "{path}"}};
   return with_configuration(
       "deal_preparation_service",
       {
-          api_command("prep start", "datasets.create", "--name survey --path /data/survey --deal-size 32GiB",
-                      prep::then_watch("Accepted. dataset-id: {id}", true), {encrypt_option, no_encrypt_option, watch}),
+          api_command("prep start", "datasets.create", "--name survey --path /data/survey",
+                      prep::then_watch("Accepted. dataset-id: {id}", true),
+                      {encrypt_option, no_encrypt_option, storage_option, exclude_option, ignore_file_option, watch}),
           api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
           api_command("prep list", "datasets.list", "",
                       as_table({{"ID", "{id}"},
@@ -268,7 +324,13 @@ std::vector<command> preparation_commands() {
                       prep::with_state("active", prep::then_watch("{name}  is resumed")), {watch})
               .with_summary("Resume a preparation after a pause or a failure."),
           api_command("prep rescan DATASET", "datasets.rescan", "survey", prep::then_watch("{name}  is being scanned"),
-                      {watch}),
+                      {new_excludes, ignore_file_option, watch}),
+          api_command("prep move DATASET PATH", "datasets.move", "survey /archive/survey",
+                      prep::then_watch("{name}  has the source {path}")),
+          api_command("prep prune DATASET", "datasets.prune", "survey --watch",
+                      prep::then_watch("{name}  is being pruned"), {watch}),
+          api_command("prep defaults", "datasets.defaults.set", "--fit-deal-size", prep::defaults)
+              .with_summary("Show the kind of storage and the deal size of new data sets, or change that default."),
           api_command("prep flush DATASET", "datasets.flush", "survey",
                       as_line("Any collected changes are being bought.")),
           {"prep remove DATASET",

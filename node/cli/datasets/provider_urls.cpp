@@ -5,6 +5,7 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/base64.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/chain_access.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/config/singularity.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -80,6 +81,19 @@ result<urls> urls_of(const address& provider, http::client_request request, bool
   return named || !on_chain ? named : on_chain;
 }
 
+/// A warm provider has its URL in the registry, and not in a miner's record.
+result<urls> urls_of_warm_provider(const address& provider, const std::string& chain) {
+  WEIR_TRY(const auto account, eth_address::from_filecoin(provider));
+  node_options options;
+  WEIR_CHECK(apply_setting(options, "chain", chain));
+  result<warm::provider_info> entry = fail(errc::internal);
+  WEIR_CHECK(with_chain(options, [&](const auto& outside) { entry = outside.warm_provider(account); }));
+  WEIR_TRY(const auto found, std::move(entry));
+  if (found.url.empty())
+    return fail(errc::unreachable, "The provider has no URL in the registry.", filecoin::to_text(provider));
+  return urls{found.url};
+}
+
 } // namespace provider_lookup
 
 result<std::vector<std::string>> provider_urls(context& c, const std::vector<std::string>& providers) {
@@ -93,7 +107,9 @@ result<std::vector<std::string>> provider_urls(context& c, const std::vector<std
   WEIR_TRY(const auto request, provider_lookup::chain_request(c));
   std::vector<std::string> all;
   for (const auto& id : ids) {
-    const auto found = provider_lookup::urls_of(id, request, c.given().has("private-providers"));
+    const auto found = id.kind() == address::protocol::delegated
+                           ? provider_lookup::urls_of_warm_provider(id, request.url)
+                           : provider_lookup::urls_of(id, request, c.given().has("private-providers"));
     if (!found && all.empty() && &id == &ids.back())
       return found.error();
     if (!found)

@@ -22,6 +22,8 @@ void print_status(context& c, const json::value& r) {
   c.line("verdict   " + verdict_text(r));
   if (r["problem"]["code"].text != "none")
     c.line(fill("problem   {problem.message}", r));
+  if (r.has("storage"))
+    c.line(fill("storage   {storage}", r));
   if (!r["criteria"].text.empty())
     c.line("criteria  " + r["criteria"].text);
   c.line(fill("CARs      {completed} of {total} have {minReplicas} replicas, {inProgress} in progress", r));
@@ -93,6 +95,9 @@ api_output then_watch(std::string accepted, std::string state = {}) {
     WEIR_TRY(const auto r, request.send(c));
     if (!c.json() && !accepted.empty())
       c.line(fill(accepted, r));
+    for (const char* name : {"client", "duration", "start-delay"})
+      if (r["storage"].text == "warm" && c.given().has(name))
+        c.note("--" + std::string{name} + " does not apply: the copies go to warm storage, which the node rents.");
     if (c.given().has("watch"))
       return watch(c, r["id"].text);
     if (c.json() || accepted.empty())
@@ -163,14 +168,18 @@ result<int> lookup(context& c) {
       WEIR_CHECK(c.node().get("/provider-metrics" + query_text({{"criteria", criteria}, {"limit", "1"}})));
     criteria = (criteria.empty() ? "" : "(" + criteria + ") && ") + "provider in (" + provider_list_text(ids) + ")";
   }
-  WEIR_TRY(const auto found,
-           c.node().get("/provider-metrics" + query_text({{"criteria", criteria}, {"limit", c.given().get("limit")}})));
+  WEIR_TRY(const auto found, c.node().get("/provider-metrics"
+                                          + query_text({{"criteria", criteria},
+                                                        {"limit", c.given().get("limit")},
+                                                        {"storage", c.given().get("storage")}})));
   if (c.json()) {
     for (const auto& p : found["providers"].items)
       c.object(p);
     return 0;
   }
   std::vector<std::string> names{"provider", "success_rate", "retrieval_rate", "price", "country"};
+  if (found["storage"].text == "warm") // all have the contract's price
+    names[3] = "max_piece_size";
   for (const auto& name : found["names"].items)
     if (std::ranges::find(names, name.text) == names.end())
       names.push_back(name.text);
@@ -179,7 +188,12 @@ result<int> lookup(context& c) {
   for (const auto& name : names)
     columns.emplace_back(name, [name](const json::value& p) { return p["metrics"][name].string(); });
   print_table(c, columns, found["providers"].items);
-  c.note(counted(found["total"].u64().value_or(0), "provider") + " matched.");
+  c.note(counted(found["total"].u64().value_or(0), "provider") + " matched"
+         + (found.has("storage") ? fill(", for {storage} storage.", found) : "."));
+  if (found["total"].text == "0" && found.has("storage"))
+    c.note(fill("A node that has not used this kind learns its providers with `weir estimate --size 1GiB --storage "
+                "{storage}`.",
+                found));
   return 0;
 }
 
@@ -195,7 +209,8 @@ std::vector<command> replication_commands() {
   namespace rep = rep_commands;
   const option watch{"watch", "", "show progress until all replicas are active", false, {}, not_sent};
   const option replicas{"minReplicas", "N", "the same as --min-replicas", false, {}, "minReplicas"};
-  const option min_replicas{"min-replicas", "N", "providers that must hold each CAR, 1 to 100 (default: 6)"};
+  const option min_replicas{"min-replicas", "N",
+                            "providers that must hold each CAR, 1 to 100 (default: 6, or 2 in warm storage)"};
   const std::string only_state =
       "replications.change state minReplicas criteria client verified duration startDelay maxPending maxBytesPerDay "
       "maxDeals allowedPieces allowPadding";
@@ -219,7 +234,8 @@ std::vector<command> replication_commands() {
                                 {"REPLICAS", "{minReplicas}"},
                                 {"CARS", "{completed} of {total}"},
                                 {"PENDING", "{pendingDeals}"},
-                                {"SKIPPED", "{skipped}"}})),
+                                {"SKIPPED", "{skipped}"},
+                                {"STORAGE", "{storage}"}})),
           api_command("rep update REPLICATION", "replications.change state", "survey --min-replicas 5",
                       rep::then_watch(""), {min_replicas, replicas, pieces, pieces_file, watch})
               .with_summary("Change a replication. Deals that exist stay as they are."),
@@ -249,6 +265,7 @@ std::vector<command> replication_commands() {
            rep::lookup,
            {{"criteria", "TEXT", "which providers to list (default: all)"},
             {"id", "ID,…", "only these providers"},
+            storage_option,
             limit_option}},
       });
   all.insert(

@@ -32,13 +32,17 @@ json::value find_backup_settings(context& c, const resolved_name& name, const st
 
 backup_excludes::backup_excludes(context& c, const resolved_name& name, std::string local)
     : local_{std::move(local)}, folder_{name.path.empty() ? "" : name.path + "/"} {
-  const auto settings = name.kind == "collection" ? find_backup_settings(c, name, local_) : json::value{};
-  if (settings.is_null())
+  const auto settings = name.kind == "collection" ? find_backup_settings(c, name, local_)
+                        : name.kind == "dataset"  ? c.node().get(name.route()).value_or({})
+                                                  : json::value{};
+  if (settings.is_null() || (name.kind == "dataset" && settings["exclude"].items.empty()))
     return;
   std::vector<std::string> patterns;
   for (const auto& pattern : settings["exclude"].items)
     patterns.push_back(pattern.text);
-  if (const auto added = add_saved_patterns(rules_, patterns, settings["source"].text); !added) {
+  if (const auto added =
+          add_saved_patterns(rules_, patterns, settings[name.kind == "dataset" ? "path" : "source"].text);
+      !added) {
     c.note("warning: the backup's patterns are not used. " + added.error().message);
     rules_ = {};
   }

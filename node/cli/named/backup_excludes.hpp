@@ -12,7 +12,7 @@ namespace weir::cli {
 class backup_excludes {
 public:
   /// Uses the folder job that writes to the collection, or this machine's settings of `weir backup --from-here`.
-  /// Without either it excludes nothing.
+  /// Without either it excludes nothing. A data set has its own patterns.
   backup_excludes(context& c, const resolved_name& name, std::string local);
 
   /// Returns whether the path is left out. A walk calls it for a folder before its entries.

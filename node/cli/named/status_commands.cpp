@@ -5,6 +5,7 @@
 #include "node/cli/commands/resolved_name.hpp"
 #include "node/cli/commands/wait.hpp"
 #include "node/cli/commands/warm.hpp"
+#include "node/cli/datasets/commands.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/named/node_status.hpp"
 #include "node/cli/named/run_headline.hpp"
@@ -80,6 +81,9 @@ int print_summary(context& c, const resolved_name& name) {
   for (const auto& text : {run_headline(safety), progress, printable(name.answer["warning"].text)})
     if (!text.empty())
       c.line("  " + text);
+  if (const auto scan = name.kind == "dataset" ? safe_scan_text(c.node().get(name.route()).value_or({})) : "";
+      !scan.empty())
+    c.line("  Safe " + scan);
   c.line("  verdict   " + verdict_text(s));
   if (s["inProgress"].u64().value_or(0) > 0)
     print_bucket_wait(c, s["example"].text);

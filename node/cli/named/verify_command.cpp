@@ -4,11 +4,13 @@
 #include "node/cli/commands/path_filter.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/crew.hpp"
+#include "node/cli/datasets/dataset_tree.hpp"
 #include "node/cli/named/backup_excludes.hpp"
 #include "node/cli/named/commands.hpp"
 #include "node/cli/named/named_tree.hpp"
 #include "node/cli/named/s3_source.hpp"
 #include "node/cli/tree_walk.hpp"
+#include "node/cli/trees/node_trees.hpp"
 #include "node/cli/trees/tree_reads.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/datasets/remote_source.hpp"
@@ -124,8 +126,28 @@ private:
     std::vector<std::string> paths{};
   };
 
+  result<content_paths> paths_of_dataset(const resolved_name& name) const {
+    content_paths paths;
+    const query request{{"path", stored_path_of(name)}, {"verdicts", "1"}};
+    WEIR_TRY(const auto top, c_.node().get(name.route() + "/entry" + query_text(request)));
+    const auto take = [&, prefix = top["path"].text.size()](const json::value& entry) {
+      const auto& full = entry["path"].text;
+      const auto path = datasets::unescape_name(full.substr(std::min(full.size(), prefix == 0 ? 0 : prefix + 1)));
+      for (const auto& id : entry["contents"].items)
+        if (compared_.contains(path))
+          paths[id.text].push_back(path);
+      return true;
+    };
+    take(top);
+    if (is_local_folder_)
+      WEIR_CHECK(c_.node().each(name.route() + "/files", {request[0], request[1], {"recursive", "1"}}, take));
+    return paths;
+  }
+
   result<content_paths> paths_by_content(const resolved_name& name) const {
     content_paths paths;
+    if (name.kind == "dataset" && has_path_verdicts_)
+      return paths_of_dataset(name);
     for (const auto& id : name.answer["summary"]["parts"].items)
       paths[id.text] = {""};
     const auto take = [&](const json::value& entry) {
@@ -253,6 +275,7 @@ private:
     const std::lock_guard lock{mutex_};
     good_ += equal && *equal && verdict == "safe" ? 1 : 0;
     compared_.insert(entry.path);
+    has_path_verdicts_ = has_path_verdicts_ || !entry.verdict.empty();
     bar_.update(done_ += file.size);
     if (fatal_)
       fatal_ = reachable;
@@ -280,6 +303,7 @@ private:
   std::map<std::string, difference> failed_checks_; ///< by path
   std::set<std::string> failed_paths_;              ///< all that those checks concern
   std::uint64_t good_ = 0, done_ = 0;
+  bool has_path_verdicts_ = false;
   status fatal_;
 };
 
@@ -329,6 +353,14 @@ int report(context& c, const folder_comparison& compared, const backup_excludes&
   return counts.empty() ? 0 : 1;
 }
 
+/// A node of an earlier release has one verdict for a whole data set, and its details lack `storage`.
+result<std::unique_ptr<stored_tree>> open_tree(context& c, const resolved_name& name) {
+  if (name.kind != "dataset" || !c.node().get(name.route()).value_or({}).has("storage"))
+    return open_named_tree(c, name);
+  return open_dataset_tree(
+      {open_node_files(c.node(), name.route(), {}, c.given().get("from"), true), name.name, stored_path_of(name)});
+}
+
 result<int> run(context& c) {
   WEIR_TRY(const auto excluded, exclude_rules(c, c.argument(1)));
   WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true, .parts = true, .names = true}));
@@ -338,7 +370,7 @@ result<int> run(context& c) {
     name.id = safest; // the verdict and the bytes must be those of the same content
     name.is_by_id = true;
   }
-  WEIR_TRY(const auto tree, open_named_tree(c, name));
+  WEIR_TRY(const auto tree, open_tree(c, name));
   backup_excludes left_out{c, name, c.argument(1)};
   folder_comparison compared{c, *tree, name.answer["summary"]["verdict"].text, excluded, left_out};
   WEIR_CHECK(compared.run(c.argument(1)));

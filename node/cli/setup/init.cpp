@@ -10,6 +10,7 @@
 #include "node/cli/setup/init_choices.hpp"
 #include "node/cli/setup/questions.hpp"
 #include "node/cli/setup/systemd_service.hpp"
+#include "node/cli/setup/warm_defaults.hpp"
 #include "node/config/default_file.hpp"
 #include "node/config/options.hpp"
 #include "node/runtime/runtime.hpp"
@@ -71,6 +72,7 @@ result<new_wallet> create_wallet(const node_options& configured, const std::stri
   if (chooses_data_reduction(configured))
     WEIR_CHECK(node.send("PUT", "/data-reduction", R"({"enabled":true})"));
   if (configured.archive.storage == storage_choice::warm) {
+    WEIR_CHECK(set_warm_defaults(node, rent_budget));
     WEIR_TRY(const auto account, node.get("/warm"));
     wallet.warm_address = account["ethAddress"].text;
   }

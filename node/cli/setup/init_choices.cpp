@@ -67,8 +67,10 @@ result<std::string> add_storage(context& c, const std::string& network, init_cho
   }
   if (kind != default_storage || c.given().has("force")) // a data folder that is kept may have another kind
     all.settings.emplace_back("storage", kind);
-  if (kind == "warm")
+  if (kind == "warm") {
     all.settings.emplace_back("warm-wait", "1d");
+    all.settings.emplace_back("ffs-first-funds", "0FIL"); // only market deals are paid from an instance's address
+  }
   return kind;
 }
 

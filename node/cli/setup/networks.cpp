@@ -6,12 +6,10 @@
 #include "adapters/http/outbound.hpp"
 #include "messages/types/safe_text.hpp"
 #include "messages/types/units.hpp"
-#include "node/runtime/recovery/remote_sources.hpp"
-#include "storage/support/file.hpp"
+#include "node/cli/chain_access.hpp"
 
 #include <algorithm>
 #include <array>
-#include <cstdlib>
 
 namespace weir::cli {
 
@@ -27,22 +25,13 @@ struct endpoint_facts {
   result<warm::price_list> prices;
 };
 
-result<endpoint_facts> ask_endpoint(const node_options& options, const std::filesystem::path& scratch) {
-  WEIR_TRY(const auto outside,
-           recovery::remote_sources::open(options, {.is_enabled = false}, scratch, [](const std::string&) {}));
-  return endpoint_facts{outside->get().network, outside->get().get_warm_prices()};
-}
-
-/// The chain client's file goes into a temporary folder, so that a wrong endpoint does not bind the data folder.
 result<endpoint_facts> read_endpoint(const node_options& options) {
   WEIR_CHECK(http::configure_outbound(options.ca_file, options.proxy));
-  std::error_code code;
-  auto scratch = (std::filesystem::temp_directory_path(code) / "weir-init-XXXXXX").string();
-  if (code || ::mkdtemp(scratch.data()) == nullptr)
-    return os_error(code ? code.value() : errno, "No temporary folder can be created (check TMPDIR).", scratch);
-  auto facts = ask_endpoint(options, scratch);
-  std::filesystem::remove_all(scratch, code);
-  return facts;
+  std::optional<endpoint_facts> facts;
+  WEIR_CHECK(with_chain(options, [&facts](const recovery::remote_sources& outside) {
+    facts = endpoint_facts{outside.get().network, outside.get().get_warm_prices()};
+  }));
+  return *std::move(facts);
 }
 
 std::string price_text(const warm::price_list& prices) {

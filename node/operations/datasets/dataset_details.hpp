@@ -16,6 +16,14 @@ struct waiting_changes_view {
   void describe(schema::builder& f);
 };
 
+struct safe_scan_view {
+  cid index;
+  unix_ms time;
+  bool is_current = false;
+
+  void describe(schema::builder& f);
+};
+
 struct dataset_details : assessed_dataset {
   dataset_publication publication;
   dataset_options options;
@@ -24,6 +32,9 @@ struct dataset_details : assessed_dataset {
   bool source_missing = false;
   std::vector<std::string> piece_lists{};
   std::optional<waiting_changes_view> waiting{};
+  storage_choice storage = storage_choice::market;
+  std::optional<safe_scan_view> safe_scan{};
+  std::uint64_t pruned_cars = 0;
 
   void describe(schema::builder& f);
 };

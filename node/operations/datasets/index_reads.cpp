@@ -1,8 +1,10 @@
 #include "node/operations/datasets/index_reads.hpp"
 
 #include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/verdict/verdict_fields.hpp"
 #include "actors/support/search_text.hpp"
 #include "messages/actors/block_reads.hpp"
+#include "node/operations/datasets/path_safety.hpp"
 #include "storage/datasets/part_reader.hpp"
 
 namespace weir::api {
@@ -12,7 +14,8 @@ namespace dataset_file_ops {
 /// A page ends after this many entries were compared with the pattern, because it delays other reads.
 constexpr std::size_t max_searched = 10'000;
 
-/// Runs `read` with the index and a T, again after each block that had to be retrieved, and returns the T.
+/// Runs `read` with the index, its blocks if it takes them, and a T, again after each block that had to be retrieved,
+/// and returns the T.
 template <class T, class Read>
 task<T> read_index(const context& c, const dataset& set, Read read) {
   static datasets::index_cache cache;
@@ -23,7 +26,10 @@ task<T> read_index(const context& c, const dataset& set, Read read) {
   auto value = std::make_shared<T>();
   const auto step = [root = set.index, value, read](block_source& blocks) -> status {
     datasets::index_reader index{blocks, cache, root};
-    return read(index, *value);
+    if constexpr (std::invocable<const Read&, datasets::index_reader&, T&>)
+      return read(index, *value);
+    else
+      return read(index, blocks, *value);
   };
   return c
       .ask(slow_ask_time, c.node->actors.retriever,
@@ -38,6 +44,8 @@ struct entry_view {
   std::optional<std::uint32_t> mode{};
   std::optional<std::int64_t> mtime{};
   std::optional<std::uint32_t> mtime_nanos{};
+  std::optional<data_verdict> verdict{};
+  std::optional<std::vector<content_id>> contents{};
 
   static entry_view of(const datasets::index_entry& e) {
     constexpr const char* types[] = {"file", "dir", "symlink"};
@@ -57,40 +65,63 @@ struct entry_view {
     f("mode", mode, "The permission bits, if the data set preserves them.").omit_empty();
     f("mtime", mtime, "The modification time in Unix seconds, if the data set preserves it.").omit_empty();
     f("mtimeNanos", mtime_nanos).omit_empty();
+    f("verdict", verdict, "With `verdicts`: that of its CARs, and of an index that has it.").omit_empty().since(9);
+    f("contents", contents, "With `verdicts`: those CARs and that index.").omit_empty().since(9);
   }
 };
 
 struct list_request : dataset_path_request {
   std::string pattern;
-  bool recursive = false;
+  bool recursive = false, with_verdicts = false;
   page_request page;
   void describe(schema::builder& f) {
     dataset_path_request::describe(f);
     f("q", pattern, "Search below the path: a pattern such as *.fits or 2024/*, or a text that the path contains.");
     f("recursive", recursive, "Include the entries of all folders below. A search always does.");
     page.describe(f, false);
+    f("verdicts", with_verdicts, "Judge whether each file and link is safe.").since(9);
   }
 };
+
+status add_verdict(path_judge& judge, datasets::index_reader& index, block_source& blocks,
+                   const datasets::index_entry& entry, entry_view& view) {
+  if (entry.kind == datasets::entry_kind::folder)
+    return {};
+  WEIR_TRY(auto safety, judge(index, blocks, entry));
+  view.verdict = safety.verdict;
+  view.contents = std::move(safety.contents);
+  return {};
+}
 
 struct search_progress {
   page<entry_view> found;
   std::size_t searched = 0;
 };
 
-status search_index(datasets::index_reader& index, const list_request& q, search_progress& progress) {
+/// `judge` is null without verdicts.
+status search_index(datasets::index_reader& index, block_source& blocks, const list_request& q, path_judge* judge,
+                    search_progress& progress) {
   auto& found = progress.found;
   WEIR_TRY(const auto folder, index.find(q.path));
   if (folder.kind != datasets::entry_kind::folder)
     return fail(errc::invalid_path, "The path is not a folder.", q.path);
   const search_pattern pattern{q.pattern};
+  status added;
   const auto take = [&](const datasets::index_entry& entry) {
+    if (q.pattern.empty() || pattern.matches(entry.path)) {
+      auto view = entry_view::of(entry);
+      added = judge != nullptr ? add_verdict(*judge, index, blocks, entry, view) : status{};
+      if (!added)
+        return false;
+      found.items.push_back(std::move(view));
+    }
     found.next = entry.path;
-    if (q.pattern.empty() || pattern.matches(entry.path))
-      found.items.push_back(entry_view::of(entry));
     return found.items.size() < q.page.limit && ++progress.searched < max_searched;
   };
   const auto after = found.next.empty() ? q.page.after : found.next;
   WEIR_TRY(const bool at_end, index.list(folder, after, q.recursive || !q.pattern.empty(), take));
+  if (!added)
+    return added;
   if (at_end)
     found.next.clear();
   return {};
@@ -104,9 +135,11 @@ task<page<entry_view>> list(const context& c, const list_request& q) {
     found.at = at;
     return found;
   };
-  return read_index<search_progress>(
-             c, set, [q](datasets::index_reader& index, search_progress& p) { return search_index(index, q, p); })
-      .map(convert);
+  const auto judge = q.with_verdicts ? std::make_shared<path_judge>(state, set, evidence_for(c)) : nullptr;
+  const auto search = [q, judge](datasets::index_reader& index, block_source& blocks, search_progress& p) {
+    return search_index(index, blocks, q, judge.get(), p);
+  };
+  return read_index<search_progress>(c, set, search).map(convert);
 }
 
 struct source_view : datasets::index_source {
@@ -130,13 +163,29 @@ struct entry_details : entry_view {
   }
 };
 
-task<entry_details> entry(const context& c, const dataset_path_request& q) {
-  return resolve_dataset_path(c, q).map([](const resolved_path& at) {
-    entry_details details{entry_view::of(at.entry), at.set.name, {}};
-    for (const auto& source : at.sources)
+struct entry_request : dataset_path_request {
+  bool with_verdicts = false;
+
+  void describe(schema::builder& f) {
+    dataset_path_request::describe(f);
+    f("verdicts", with_verdicts, "Judge whether the file or link is safe.").since(9);
+  }
+};
+
+task<entry_details> entry(const context& c, const entry_request& q) {
+  const auto state = c.newest();
+  WEIR_TRY(const auto set, visible_dataset(c.who, *state, q.id));
+  const auto judge = q.with_verdicts ? std::make_shared<path_judge>(state, set, evidence_for(c)) : nullptr;
+  const auto read = [judge, path = q.path, name = set.name](datasets::index_reader& index, block_source& blocks,
+                                                            entry_details& details) -> status {
+    WEIR_TRY(const auto found, index.find(path));
+    WEIR_TRY(const auto sources, index.sources(found));
+    details = {entry_view::of(found), name, {}};
+    for (const auto& source : sources)
       details.sources.push_back({source});
-    return details;
-  });
+    return judge ? add_verdict(*judge, index, blocks, found, details) : status{};
+  };
+  return read_index<entry_details>(c, set, read);
 }
 
 operations table() {

@@ -3,6 +3,7 @@
 
 #include "actors/datasets/piece_list_requests.hpp"
 #include "actors/datasets/replication/dataset_publisher.hpp"
+#include "actors/model/warm/dataset_storage.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
@@ -137,6 +138,50 @@ task<datasets::served_piece_list> serve_piece_list(const context& c, const datas
   });
 }
 
+struct defaults_request {
+  dataset wanted;
+  std::uint64_t piece_size = 0;
+  storage_choice storage = storage_choice::inherit;
+
+  void describe(schema::builder& f) {
+    f("owner", wanted.owner, "Who would own the data set.");
+    f("storage", storage, "As for starting the preparation.");
+    f("dealSize", wanted.deal_size, "As for starting the preparation.").in(schema::unit::bytes);
+    f("minSize", wanted.min_size, "As for starting the preparation.").in(schema::unit::bytes);
+    f("maxSize", wanted.max_size, "As for starting the preparation.").in(schema::unit::bytes);
+    f("pieceSize", piece_size, "As for starting the preparation.").in(schema::unit::bytes);
+  }
+};
+
+struct defaults_view {
+  storage_choice storage = storage_choice::market;
+  std::uint64_t deal_size = 0;
+  bool fits_deal_size = false;
+  std::string warning{};
+
+  void describe(schema::builder& f) {
+    f.named("DatasetDefaults");
+    f("storage", storage, "The kind of copies that the data set would get.");
+    f("dealSize", deal_size);
+    f("fitDealSize", fits_deal_size, "In warm storage, the default deal size is one that the providers take.");
+    f("warning", warning, "Why some of its CARs could get no copy.").omit_empty();
+  }
+};
+
+result<defaults_view> defaults(const context& c, const defaults_request& q) {
+  const auto state = c.newest();
+  auto wanted = q.wanted;
+  wanted.name = "new";
+  WEIR_TRY(const auto storage,
+           datasets::resolve_storage(*state, c.node->actors.archive.get(),
+                                     wanted.owner.value.empty() ? c.who.owner : wanted.owner, q.storage));
+  WEIR_TRY(const auto sizes, datasets::deal_sizes_for(*state, storage));
+  wanted.deal_size = datasets::choose_deal_size(sizes, wanted, q.piece_size);
+  WEIR_CHECK(datasets::complete_request(wanted));
+  WEIR_TRY(const auto of_node, datasets::options_of(*state, dataset_options::node_default));
+  return defaults_view{storage, wanted.deal_size, of_node.fits_deal_size, datasets::deal_size_warning(sizes, wanted)};
+}
+
 operations table() {
   return {
       define<datasets::new_dataset_request>("datasets.create", "POST /datasets", allow::admin,
@@ -151,6 +196,18 @@ operations table() {
           {.description = "The source is not touched. Deals run until they end and are not renewed."}),
       define<datasets::rescan_dataset_request>("datasets.rescan", "POST /datasets/{id}/rescan", allow::admin,
                                                "Add the files that are new or have changed."),
+      define<datasets::move_dataset_request>("datasets.move", "POST /datasets/{id}/move", allow::admin,
+                                             "Read the source of a data set from another place.",
+                                             {.description = "It moves no file. The next rescan reads the files once, "
+                                                             "and stores only those that have changed."}),
+      define<datasets::prune_dataset_request>(
+          "datasets.prune", "POST /datasets/{id}/prune", allow::admin, "Give up the CARs that no kept path needs.",
+          {.description = "The dropped paths and the old versions in them are lost. The CARs are renewed until the "
+                          "earlier indexes are retired."}),
+      define<defaults>("datasets.defaults.get", "GET /dataset-defaults", allow::admin,
+                       "Show the kind of storage and the deal size that a new data set would get."),
+      define<datasets::change_dataset_defaults>("datasets.defaults.set", "PUT /dataset-defaults", allow::admin,
+                                                "Change the default deal size of new data sets."),
       define<datasets::flush_dataset_request>(
           "datasets.flush", "POST /datasets/{id}/flush", allow::writer,
           "Send the small changes that a rescan job has collected to providers now."),

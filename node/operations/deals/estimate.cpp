@@ -5,8 +5,11 @@
 #include "actors/model/budgets/budget.hpp"
 #include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
+#include "actors/model/datasets/ranking.hpp"
+#include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/warm/dataset_storage.hpp"
 #include "actors/model/warm/funds.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/requests.hpp"
@@ -94,6 +97,27 @@ result<std::vector<content>> by_bucket(const caller& who, const records::reader&
   return contents;
 }
 
+/// Gives `like` the kind of storage that the data set gets, and the copies and providers of its replication.
+status apply_dataset_terms(const context& c, const estimate_request& q, const records::reader& state,
+                           const dataset& set, content& like) {
+  WEIR_TRY(const auto storage, datasets::storage_of(state, c.node->actors.archive.get(), set));
+  if (first_choice(q.storage, storage) != storage)
+    return {};
+  storage == storage_choice::warm ? warm::make_warm(like.providers, like.copies)
+                                  : void(like.providers.storage = storage);
+  const auto replicated = datasets::find_replication(state, set.id);
+  if (!replicated)
+    return {};
+  like.copies = replicated->value.min_replicas;
+  WEIR_TRY(const auto wanted, datasets::parse_criteria(replicated->value.criteria));
+  WEIR_TRY(const auto ranked, datasets::rank_providers(state, wanted, c.current_epoch(), datasets::kind_of(storage)));
+  if (!replicated->value.criteria.empty() && q.providers.empty())
+    for (const auto& p : ranked)
+      like.providers.only.push_back(p.record.id);
+  std::ranges::sort(like.providers.only);
+  return {};
+}
+
 result<subject> subject_of(const context& c, const estimate_request& q, const records::reader& state) {
   const auto& who = c.who;
   const auto* archive = c.node->actors.archive.get();
@@ -112,6 +136,7 @@ result<subject> subject_of(const context& c, const estimate_request& q, const re
       return no_such("data set", q.dataset);
     WEIR_TRY(auto record, std::move(set));
     contents[0].size = record.value.bytes;
+    WEIR_CHECK(apply_dataset_terms(c, q, state, record.value, contents[0]));
     found.set = std::move(record.value);
   } else {
     WEIR_TRY(contents, q.cid ? by_cid(who, state, *q.cid) : by_bucket(who, state, archive, q.bucket));

@@ -3,6 +3,8 @@
 
 #include "actors/model/ffs/disowned.hpp"
 #include "actors/model/ffs/instances.hpp"
+#include "actors/model/ffs/warm_configs.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "node/operations/contents/views.hpp"
 #include "node/operations/core/forwarding.hpp"
 #include "node/operations/core/instance_actors.hpp"
@@ -58,6 +60,8 @@ struct cid_with_proposals : ffs::cid_entry {
   std::vector<selection> selections;
   bool unverified = false;
   assessment safety{};
+  storage_choice storage = storage_choice::market;
+  std::string storage_note{};
   void describe(schema::builder& f) {
     f.named("CidWithProposals");
     f.record<ffs::cid_entry>(*this);
@@ -65,6 +69,8 @@ struct cid_with_proposals : ffs::cid_entry {
     f("selections", selections, "Which providers were selected, and why the others were not.");
     f("unverified", unverified, "The CID was imported by a deal's label, and the piece has not been read.");
     schema::describe_assessment(f, safety);
+    f("storage", storage, "The kind of its new copies.").since(9);
+    f("storageNote", storage_note, "What the config means for warm copies.").omit_empty().since(9);
   }
 };
 
@@ -75,11 +81,15 @@ result<cid_with_proposals> get(const context& c, const cid_request& q) {
   WEIR_TRY(auto selected, r->find<content_selection>(entry.cold.content));
   WEIR_TRY(const auto cold, r->find<content>(entry.cold.content));
   WEIR_TRY(auto safety, assess(*r, entry, evidence_for(c)));
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(*r, c.node->actors.archive.get(), entry.config.cold.storage));
+  auto note = is_warm && entry.config.cold.enabled ? ffs::warm_config_note(entry.config.cold) : "";
   return cid_with_proposals{std::move(entry),
                             {deals.begin(), deals.end()},
                             selected ? std::move(selected->value.made) : std::vector<selection>{},
                             cold && cold->value.unverified,
-                            std::move(safety)};
+                            std::move(safety),
+                            is_warm ? storage_choice::warm : storage_choice::market,
+                            std::move(note)};
 }
 
 struct job_reference : ffs::push_answer {

@@ -2,6 +2,8 @@
 #include "actors/model/ffs/instances.hpp"
 
 #include "actors/ffs/ffs_settings/requests.hpp"
+#include "actors/model/budgets/budget_usage.hpp"
+#include "actors/model/warm/costs.hpp"
 #include "actors/store/holdings/quota.hpp"
 #include "messages/types/text.hpp"
 #include "node/config/schedulers.hpp"
@@ -55,12 +57,45 @@ struct get_request {
   void describe(schema::builder& f) { f("usage", usage, "Also count what the instance uses of its quota."); }
 };
 
+struct warm_spending {
+  token_amount used;
+  std::optional<token_amount> limit;
+
+  void describe(schema::builder& f) {
+    f.named("WarmSpending");
+    f("used", used, "Its share of a month of rent, and of the fees of the last 30 days, in attoUSDFC.");
+    f("limit", limit, "Its budget for those. Absent if it has none.").omit_empty();
+  }
+};
+
+/// Reads every deal, so it blocks.
+result<budgets::owner_amounts> warm_costs(const records::reader& state) {
+  WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
+  if (!account)
+    return budgets::owner_amounts{};
+  WEIR_TRY(auto usage, warm::read_budget_usage(state, warm::prices_of(account->value), account->value.read_at, true));
+  return std::move(usage.used);
+}
+
+/// Nothing for an instance that has neither warm copies nor a budget for them.
+result<std::optional<warm_spending>> warm_spending_of(const records::reader& state, const budgets::owner_amounts& costs,
+                                                      const instance_id& id) {
+  WEIR_TRY(const auto budget, state.find<warm::rent_budget>(ffs::owner_of(id)));
+  const auto cost = costs.find(ffs::owner_of(id));
+  if (!budget && cost == costs.end())
+    return std::optional<warm_spending>{};
+  return std::optional{warm_spending{cost == costs.end() ? token_amount{} : cost->second,
+                                     budget ? std::optional{budget->value.limit} : std::nullopt}};
+}
+
 struct instance_with_usage : instance_view {
   std::optional<ffs::quota> usage;
+  std::optional<warm_spending> in_warm_storage{};
   void describe(schema::builder& f) {
     instance_view::describe(f);
     f.named("InstanceWithUsage");
     f("usage", usage).omit_empty();
+    f("warm", in_warm_storage, "With `usage`: what its warm copies cost.").omit_empty().since(9);
   }
 };
 
@@ -74,7 +109,9 @@ task<instance_with_usage> get(const context& c, const get_request& q) {
     return instance_with_usage{instance_view::of(found)};
   return c.run_blocking(pool_lane::read, [c, found]() -> result<instance_with_usage> {
     WEIR_TRY(auto used, quotas::used(*c.newest(), *c.node->commits.records, {found.id}));
-    return instance_with_usage{instance_view::of(found), quota_of(used[found.id])};
+    WEIR_TRY(const auto costs, warm_costs(*c.newest()));
+    WEIR_TRY(auto rented, warm_spending_of(*c.newest(), costs, found.id));
+    return instance_with_usage{instance_view::of(found), quota_of(used[found.id]), std::move(rented)};
   });
 }
 
@@ -84,12 +121,14 @@ struct usage_request : page_request {
 
 struct usage_view : ffs::instance {
   ffs::quota usage;
+  std::optional<warm_spending> in_warm_storage{};
   void describe(schema::builder& f) {
     f.named("Usage");
     f("id", id);
     f("name", name);
     f("limits", limits);
     f("usage", usage);
+    f("warm", in_warm_storage, "What its warm copies cost.").omit_empty().since(9);
   }
 };
 
@@ -98,9 +137,11 @@ task<page<usage_view>> list_usage(const context& c, const usage_request& q) {
     const auto r = c.newest();
     page<usage_view> found;
     std::set<instance_id> limited;
-    WEIR_CHECK(scan_instances(*r, q, found, [&](const ffs::instance& i) {
-      if (i.limits.bytes != 0 || i.limits.jobs != 0 || !i.limits.spend.zero()) {
-        found.items.push_back({i});
+    WEIR_TRY(const auto costs, warm_costs(*r));
+    WEIR_CHECK(scan_instances(*r, q, found, [&](const ffs::instance& i) -> status {
+      WEIR_TRY(auto rented, warm_spending_of(*r, costs, i.id));
+      if (i.limits.bytes != 0 || i.limits.jobs != 0 || !i.limits.spend.zero() || rented) {
+        found.items.push_back({i, {}, std::move(rented)});
         limited.insert(i.id);
       }
       return status{};
@@ -159,7 +200,8 @@ operations table() {
       define<ffs::delete_instance>("ffs.instances.remove", "DELETE /ffs/instances/{instance}", allow::admin,
                                    "Delete an instance with its tokens and contents.")
           .owned_by(placement_of::ffs),
-      define<list_usage>("ffs.usage", "GET /ffs/usage", allow::admin, "List the usage of instances that have a quota."),
+      define<list_usage>("ffs.usage", "GET /ffs/usage", allow::admin,
+                         "List the usage of instances that have a quota, or costs or a budget in warm storage."),
       define<list_schedulers>("ffs.schedulers", "GET /ffs/schedulers", allow::admin,
                               "List the schedulers that instances can use."),
   };

@@ -1,6 +1,7 @@
 // Looking up providers by their metrics, and the sources of those metrics.
 #include "actors/model/datasets/ranking.hpp"
 #include "actors/datasets/replication/metric_collector.hpp"
+#include "actors/model/warm/dataset_storage.hpp"
 #include "adapters/json/build.hpp"
 #include "node/config/singularity.hpp"
 #include "node/operations/replication/replications.hpp"
@@ -14,9 +15,17 @@ namespace ranking_ops {
 task<provider_lookup_view> lookup(const context& c, const provider_lookup_request& q) {
   WEIR_TRY(const auto wanted, datasets::parse_criteria(q.criteria));
   WEIR_CHECK(datasets::check_metric_names(*c.newest(), wanted, feed_publishers(c.node->options)));
-  const auto read = [wanted, q, state = c.newest(), now = c.current_epoch()]() -> result<provider_lookup_view> {
-    WEIR_TRY(auto ranked, datasets::rank_providers(*state, wanted, now));
-    provider_lookup_view view{wanted.names(), {}, ranked.size()};
+  auto choice = q.storage;
+  if (const auto named = datasets::kind_of_named_providers(wanted); named && choice == storage_choice::inherit)
+    choice = *named == deal_kind::warm ? storage_choice::warm : storage_choice::market;
+  WEIR_TRY(const auto storage,
+           datasets::resolve_storage(*c.newest(), c.node->actors.archive.get(), c.who.owner, choice));
+  const auto read = [wanted, q, storage, state = c.newest(),
+                     now = c.current_epoch()]() -> result<provider_lookup_view> {
+    WEIR_TRY(auto ranked, datasets::rank_providers(*state, wanted, now, datasets::kind_of(storage)));
+    if (!wanted.requires_named_provider()) // only then does such a provider get copies
+      std::erase_if(ranked, [](const datasets::ranked_provider& p) { return p.record.unapproved; });
+    provider_lookup_view view{wanted.names(), {}, ranked.size(), storage};
     ranked.resize(std::min<std::size_t>(ranked.size(), q.limit));
     for (const auto& p : ranked) {
       auto& item = view.providers.emplace_back(ranked_provider_view{p.record.id, json::object()});

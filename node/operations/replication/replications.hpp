@@ -65,12 +65,14 @@ struct provider_lookup_view {
   std::vector<std::string> names;
   std::vector<ranked_provider_view> providers;
   std::uint64_t total = 0;
+  storage_choice storage = storage_choice::market;
 
   void describe(schema::builder& f) {
     f.named("ProviderLookup");
     f("names", names, "The metrics that the criteria use.");
     f("providers", providers, "The highest success rate comes first.");
     f("total", total, "How many match, regardless of the limit.");
+    f("storage", storage, "The kind of storage that they offer.").since(9);
   }
 };
 
@@ -78,10 +80,13 @@ struct provider_lookup_request {
   using response = provider_lookup_view;
   std::string criteria;
   std::uint32_t limit = 100;
+  storage_choice storage = storage_choice::inherit;
 
   void describe(schema::builder& f) {
     f("criteria", criteria, "Which providers to list, as in `success_rate > 0.5`. The default is all.");
     f("limit", limit, "List at most this many. The default is 100.").range(1, 10'000);
+    f("storage", storage, "The default is the kind of the named providers, or else the one that a replication gets.")
+        .since(9);
   }
 };
 

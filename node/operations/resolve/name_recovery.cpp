@@ -104,8 +104,7 @@ result<bool> name_recovery_check::is_rebuilt_from_index() {
     return false;
   WEIR_TRY(const auto named, datasets::visible_dataset(c_.who, state_, name_.id));
   WEIR_TRY(const auto set, state_.get<dataset>(named.id));
-  return named.index_content == set.value.index_content ? coverage_.finds_pieces(named.index_content)
-                                                        : result<bool>{false};
+  return named.index_content == set.value.index_content; // the newest safe index is among the contents
 }
 
 result<name_recovery> name_recovery_check::finish() {
@@ -130,8 +129,10 @@ result<name_recovery> name_recovery_check::finish() {
   }
   WEIR_TRY(const bool is_rebuilt, is_rebuilt_from_index());
   if (is_rebuilt)
-    return name_recovery{.recoverable = true,
-                         .detail = "The paths are recoverable from the seed words, through the data set's index.",
+    return name_recovery{.recoverable = found_.waiting == 0,
+                         .waiting = found_.waiting,
+                         .detail = std::string{found_.waiting == 0 ? "The paths" : "The paths of the last safe scan"}
+                                   + " are recoverable from the seed words, through the data set's index.",
                          .fix = "To keep its own name and its settings too, run `weir catalog write`."};
   found_.detail = rival != nullptr || review_.retrievable.empty()
                       ? "These names are not recoverable from the seed words yet: "

@@ -25,6 +25,8 @@ public:
                  const records::collection_share& share);
   /// A content of a name that is no collection.
   status add_content(const content_id& id);
+  /// For a content of a data set that no safe index names yet.
+  void add_waiting() { ++found_.waiting; }
   result<name_recovery> finish();
 
 private:

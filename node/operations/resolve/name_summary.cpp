@@ -5,6 +5,7 @@
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/verdict/collection_sets.hpp"
+#include "actors/model/verdict/safe_scans.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "node/operations/resolve/name_recovery.hpp"
 #include "node/operations/resolve/price_share.hpp"
@@ -43,7 +44,7 @@ public:
     if (with_parts && found.kind != "collection")
       summary_.parts.emplace(counted_.begin(), counted_.end());
     if (names_ && found.kind != "collection")
-      for (const auto& id : counted_)
+      for (const auto& id : named_.value_or(counted_))
         WEIR_CHECK(names_->add_content(id));
     if (names_) {
       WEIR_TRY(summary_.names, names_->finish());
@@ -168,6 +169,23 @@ private:
     return {};
   }
 
+  /// While a rescan is not safe, a recovery takes the newest index that is. The names of the rest wait.
+  status name_safe_index(const dataset& set) {
+    WEIR_TRY(const auto index, datasets::newest_safe_index(state_, assess_, set));
+    if (!index)
+      return {};
+    named_ = {index->id};
+    for (const auto& id : counted_) {
+      WEIR_TRY(const auto car, state_.get<content>(id));
+      WEIR_TRY(const auto safety, assess_(car.value));
+      if (safety.verdict == data_verdict::safe && car.value.created <= index->created)
+        named_.value().insert(id);
+      else
+        names_->add_waiting();
+    }
+    return {};
+  }
+
   status add_dataset(const resolved_name& found) {
     WEIR_TRY(const auto named, datasets::visible_dataset(c_.who, state_, found.id));
     WEIR_TRY(const auto set, state_.get<dataset>(named.id));
@@ -179,6 +197,8 @@ private:
       WEIR_CHECK(add_content(named.index_content));
       safety.add(summary_.safety);
     }
+    if (names_ && named.index_content == set.value.index_content && safety.verdict == data_verdict::in_progress)
+      WEIR_CHECK(name_safe_index(set.value));
     summary_.safety = std::move(safety);
     summary_.files = set.value.files;
     summary_.size = set.value.bytes;
@@ -199,6 +219,7 @@ private:
   price_share prices_;
   assessor assess_;
   std::set<content_id> counted_;
+  std::optional<std::set<content_id>> named_; ///< whose names are checked, unless those of all are
   std::unique_ptr<name_recovery_check> names_;
   name_summary summary_;
 };

@@ -52,6 +52,7 @@ struct account_view : warm::account_record {
   token_amount monthly_cost;
   bool is_only_catalog = false, is_ended = false;
   std::optional<warm::top_up> top_up{};
+  std::optional<token_amount> instance_budget{};
   void describe(schema::builder& f) {
     f.named("WarmAccount");
     f("storage", storage, "The node's default kind of copies.").since(2);
@@ -86,6 +87,7 @@ struct account_view : warm::account_record {
     f("onlyCatalog", is_only_catalog, "No data is left, and the rent goes on for the catalog.").since(6);
     f("ended", is_ended, "The rent was ended, and the funds are withdrawn as they become free.").since(6);
     f("topUp", top_up, "What to pay, where, and by when. Null while there are no costs.").since(8);
+    f("newInstanceBudget", instance_budget, "The budget that each new FFS instance gets.").omit_empty().since(9);
   }
 };
 
@@ -117,7 +119,12 @@ result<account_view> view_of(const records::reader& state, const archive_context
     WEIR_TRY(const bool has_data, warm::has_data(state));
     view.is_only_catalog = !has_data;
   }
-  WEIR_TRY(const auto budgets, state.list<warm::rent_budget>());
+  WEIR_TRY(auto budgets, state.list<warm::rent_budget>());
+  const auto is_default = [](const auto& b) { return b.value.owner.value == warm::new_instance_budget_key; };
+  if (const auto found = std::ranges::find_if(budgets, is_default); found != budgets.end()) {
+    view.instance_budget = found->value.limit;
+    budgets.erase(found);
+  }
   if (budgets.empty())
     return view;
   const bool has_owners = budgets.size() > 1 || budgets[0].value.owner != warm::node_budget_key;
@@ -221,7 +228,8 @@ struct budget_request {
   owner_id owner;
   void describe(schema::builder& f) {
     f("amount", amount, "The most rent and fees per month, as in 5USDFC, or `none`.").required();
-    f("owner", owner, "A user, or ffs/ID for an FFS instance. The default is the whole node.");
+    f("owner", owner,
+      "A user, ffs/ID for an FFS instance, or ffs/default for each new one. The default is the whole node.");
   }
 };
 
@@ -229,6 +237,8 @@ task<empty_object> set_budget(const context& c, const budget_request& q) {
   warm::set_rent_budget request{q.owner, {}};
   if (q.amount != "none") {
     WEIR_TRY(request.limit, warm::parse_usdfc(q.amount));
+  }
+  if (request.limit && q.owner.value != warm::new_instance_budget_key) {
     if (const auto tenant = ffs::instance_of(q.owner); !tenant.value.empty())
       WEIR_CHECK(ffs::find(*c.newest(), tenant));
     else if (!q.owner.value.empty())

@@ -107,6 +107,10 @@ struct remote_sources::clients {
 remote_sources::remote_sources() : clients_{std::make_unique<clients>()} {}
 remote_sources::~remote_sources() = default;
 
+result<warm::provider_info> remote_sources::warm_provider(const eth_address& account) const {
+  return clients_->ask_warm(warm::get_provider{.registered_as = account});
+}
+
 result<std::unique_ptr<remote_sources>> remote_sources::open(const node_options& options, const deal_listing& listing,
                                                              const std::filesystem::path& folder,
                                                              std::function<void(const std::string&)> progress) {

@@ -28,6 +28,8 @@ public:
 
   const sources& get() const { return sources_; }
   const cid& genesis() const { return genesis_; }
+  /// The entry of the registry of warm storage. errc::not_found.
+  result<warm::provider_info> warm_provider(const eth_address& account) const;
 
 private:
   struct clients;

@@ -56,7 +56,8 @@ private:
     else
       open_.back().has_files = true;
     const bool is_known = item_ && item_->path == entry.path;
-    const bool is_stored = is_known && item_->has_version(entry);
+    const bool is_stored =
+        is_known && item_->has_version(entry) && !has_doubtful_ctime(source_, entry, item_->current.front());
     if (is_known) {
       WEIR_TRY(item_, known_.next());
     }
@@ -78,13 +79,23 @@ private:
     return {};
   }
 
+  /// Whether the entry or a folder above it is excluded.
+  bool is_excluded(const list_entry& entry) const {
+    for (std::string_view path = entry.path; source_.is_excluded && !path.empty(); path = parent_of(path))
+      if (source_.is_excluded(path, entry.kind == entry_kind::folder || path != entry.path))
+        return true;
+    return false;
+  }
+
   /// Without `until`, passes all the rest.
   status pass_vanished(std::optional<std::string_view> until) {
     while (item_ && (until ? compare_paths(item_->path, *until) < 0 : deletion_.drops_vanished)) {
       WEIR_CHECK(check_());
-      if (deletion_.drops_vanished && !item_->current.empty()) {
+      const bool may_drop = deletion_.drops_vanished && !item_->current.empty();
+      const bool is_left_out = may_drop && is_excluded(item_->current.front());
+      if (may_drop && (!is_left_out || deletion_.drops_excluded)) {
         WEIR_CHECK(leave_folders(item_->path));
-        open_.back().loses_files |= item_->current.front().kind != entry_kind::folder;
+        open_.back().loses_files |= !is_left_out && item_->current.front().kind != entry_kind::folder;
         has_differences = true;
         for (const auto& entry : known_.as_dropped(*item_))
           WEIR_CHECK(out_.add(entry));
@@ -125,13 +136,91 @@ private:
   std::vector<open_folder> open_ = std::vector<open_folder>(1);
 };
 
+/// Finds the stored bytes of the new and changed files, before the guard judges the folders that have lost theirs.
+class move_matcher {
+public:
+  move_matcher(const std::filesystem::path& folder, stored_files& stored, const interruption& check)
+      : folder_{folder}, stored_{stored}, check_{check} {}
+
+  /// Removes the folders from `emptied` whose files and links were all found at other paths.
+  status release_moved(const cid& differences, std::vector<std::string>& emptied) {
+    constexpr std::size_t chains = 1 << 20;
+    if (emptied.empty())
+      return {};
+    WEIR_TRY(found_, scratch_map::create(folder_, chains));
+    WEIR_CHECK(each_difference(differences, std::bind_front(&move_matcher::match, this)));
+    std::vector<std::string> guarded;
+    auto folder = emptied.begin();
+    WEIR_CHECK(each_difference(differences, [&](const list_entry& entry) -> status {
+      while (folder != emptied.end() && compare_paths(*folder, entry.path) < 0 && !is_below(entry.path, *folder))
+        ++folder;
+      if (!entry.dropped || entry.kind == entry_kind::folder || folder == emptied.end()
+          || !is_below(entry.path, *folder))
+        return {};
+      WEIR_TRY(const bool has_moved, found_->contains(key_of_bytes(entry)));
+      if (!has_moved)
+        guarded.push_back(*folder++);
+      return {};
+    }));
+    emptied = std::move(guarded);
+    return {};
+  }
+
+  /// As `stored_files::find`. It reads no file a second time.
+  result<std::vector<list_entry>> find(const list_entry& file) {
+    if (!found_)
+      return stored_.find(file);
+    WEIR_TRY(const auto encoded, found_->values("path " + file.path, SIZE_MAX));
+    std::vector<list_entry> parts;
+    for (auto part = encoded.rbegin(); part != encoded.rend(); ++part) {
+      WEIR_TRY(parts.emplace_back(), decode_entry(*part));
+    }
+    return parts;
+  }
+
+private:
+  static std::string key_of_bytes(const list_entry& part) {
+    return part.kind == entry_kind::symlink ? "link " + part.target
+                                            : "part " + std::to_string(part.offset) + " " + part.node.text();
+  }
+
+  status each_difference(const cid& list, const std::function<status(const list_entry&)>& visit) const {
+    WEIR_TRY(auto entries, list_reader::open(folder_, list));
+    for (;;) {
+      WEIR_CHECK(check_());
+      WEIR_TRY(const auto entry, entries.next());
+      if (!entry)
+        return {};
+      WEIR_CHECK(visit(*entry));
+    }
+  }
+
+  status match(const list_entry& entry) {
+    if (entry.dropped || entry.kind == entry_kind::folder)
+      return {};
+    if (entry.kind == entry_kind::symlink)
+      return found_->add_first(key_of_bytes(entry));
+    WEIR_TRY(const auto parts, stored_.find(entry));
+    for (const auto& part : parts) {
+      WEIR_CHECK(found_->add("path " + entry.path, encode_entry(part)));
+      WEIR_CHECK(found_->add_first(key_of_bytes(part)));
+    }
+    return {};
+  }
+
+  const std::filesystem::path& folder_;
+  stored_files& stored_;
+  const interruption& check_;
+  std::optional<scratch_map> found_; ///< only if a folder looks unmounted
+};
+
 /// Merges the differences that need no CAR with those entries of the earlier path list that still hold.
 ///
 /// New folders and links go into the next CAR, if files need one anyway. That is known only at the end, so two lists
 /// are written, of which one has them.
 class path_list_writer {
 public:
-  path_list_writer(catalog known, stored_files& stored, const std::vector<std::string>& emptied,
+  path_list_writer(catalog known, move_matcher& stored, const std::vector<std::string>& emptied,
                    const interruption& check)
       : known_{std::move(known)}, stored_{stored}, emptied_{emptied}, check_{check} {}
 
@@ -205,7 +294,7 @@ private:
   }
 
   catalog known_;
-  stored_files& stored_;
+  move_matcher& stored_;
   const std::vector<std::string>& emptied_;
   const interruption& check_;
   std::unique_ptr<list_writer> files_only_, with_folders_;
@@ -217,10 +306,12 @@ private:
 status walk(const scan_options& source, difference_finder& finder, const interruption& check) {
   if (source.remote) {
     remote_walk objects{source.remote, {}};
+    objects.exclude(source.is_excluded);
     return finder.run([&] { return objects.next(check); }, [&] { return objects.path(); });
   }
   WEIR_TRY(auto files, folder_walk::open(source.source, {}));
   files.preserve(source.preserved);
+  files.exclude(source.is_excluded);
   return finder.run([&] { return files.next(); }, [&] { return files.path(); });
 }
 
@@ -234,16 +325,18 @@ result<source_comparison> compare_source(const scan_options& source, const std::
   comparison::difference_finder finder{source, deletion, std::move(known), stored, *differences, check};
   WEIR_CHECK(comparison::walk(source, finder, check));
   source_comparison found;
-  for (const auto& folder : finder.emptied)
-    found.skipped.add(folder, emptied_folder_error());
   if (!finder.has_differences)
     return found;
   WEIR_CHECK(stored.load(cars));
   WEIR_TRY(const auto written, differences->finish());
+  comparison::move_matcher moves{source.lists, stored, check};
+  WEIR_CHECK(moves.release_moved(written, finder.emptied));
+  for (const auto& folder : finder.emptied)
+    found.skipped.add(folder, emptied_folder_error());
   WEIR_TRY(auto reader, list_reader::open(source.lists, written));
   const bool has_path_list = std::ranges::any_of(cars, &catalog_car::is_path_list);
   WEIR_TRY(auto earlier, catalog::open(source.lists, has_path_list ? cars : std::vector<catalog_car>{}));
-  comparison::path_list_writer writer{std::move(earlier), stored, finder.emptied, check};
+  comparison::path_list_writer writer{std::move(earlier), moves, finder.emptied, check};
   WEIR_TRY(found.path_list, writer.run(source.lists, std::move(reader)));
   return found;
 }

@@ -8,7 +8,8 @@ namespace weir::datasets {
 
 struct deletion_options {
   bool drops_vanished = false;
-  bool allow_empty = false; ///< also from folders that have no files left; see storage/support/deletion_guard.hpp
+  bool allow_empty = false;    ///< also from folders that have no files left; see storage/support/deletion_guard.hpp
+  bool drops_excluded = false; ///< also the paths that the source's exclusion leaves out, without that guard
 };
 
 struct source_comparison {
@@ -17,6 +18,7 @@ struct source_comparison {
 };
 
 /// The list is durable when this returns. It leaves other lists in the folder, which nothing refers to.
+/// A folder whose files were all found elsewhere does not look unmounted.
 /// Paths at or below an entry that cannot be read are never dropped. errc::precondition if the source has no files
 /// left.
 result<source_comparison> compare_source(const scan_options& source, const std::vector<catalog_car>& cars,

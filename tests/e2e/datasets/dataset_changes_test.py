@@ -43,7 +43,8 @@ def small_changes_wait_and_are_bought_together(folder: pathlib.Path) -> None:
         check("waiting" not in s.rescan(), "the padding of the new CAR counts as a change")
 
         write_tree(s.source, {"large": data_of("large", 1_100_000)})
-        check("waiting" not in s.rescan(), "more than half a piece waits")
+        same(s.rescan()["waiting"]["files"], 0)  # more than half a piece is bought at once, and only its index waits
+        s.advance_until(lambda: s.bought() == before + 3, "the deal of the large CAR")
 
 
 def wait_with(s: Survey, *command: str) -> None:
@@ -124,15 +125,6 @@ def a_new_leader_ends_the_wait(folder: pathlib.Path) -> None:
         same(s.bought(), before + 2)
 
 
-def write_catalog(s: Survey) -> None:
-    weir(s.api, "catalog", "write")
-
-    def is_written() -> bool:
-        s.cluster.control.post("/devnet/advance", {"epochs": 10})
-        return s.api.get("/api/v1/catalog")["upToDate"]
-    eventually(is_written, "the catalog", interval=0.05)
-
-
 def changed_nights_come_back(folder: pathlib.Path, *options: str) -> None:
     with replicated_survey(folder, *options, files=3) as s:
         words = seed_words(s.api)
@@ -141,7 +133,7 @@ def changed_nights_come_back(folder: pathlib.Path, *options: str) -> None:
             s.change(night)
             s.rescan()
             if options and night == 1:  # this part names a CAR and an index that are never bought
-                write_catalog(s)
+                s.write_catalog()
         s.pass_days(14)
         shutil.rmtree(s.source / "logs")  # the newest index needs fewer CARs than the one before it
         s.rescan()

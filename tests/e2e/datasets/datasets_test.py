@@ -119,7 +119,7 @@ def a_source_that_changes_or_vanishes_stops_the_preparation(folder: pathlib.Path
         with contextlib.suppress(OSError):
             node.api.post("/preparation", {"name": "s", "path": str(source), "dealSize": "256 KiB"})
         check(node.process.wait_exit() == CRASHED, "the node was not killed after the scan")
-        (source / "b").write_bytes(b"after!")
+        write_tree(source, {"a": b"A" * 400_000, "b": b"after!"})  # only a file that is split between CARs cannot be taken as it is
         source.rename(folder / "away")
         node.start()
         problem = node.weir("prep", "status", "s", "--watch", expect=1)[0]["problem"]["message"]
@@ -127,7 +127,7 @@ def a_source_that_changes_or_vanishes_stops_the_preparation(folder: pathlib.Path
         (folder / "away").rename(source)
         until("idle workers", lambda: all(w["step"] == "idle" for w in node.weir("prep", "workers")), node)
         problem = node.weir("prep", "resume", "s", "--watch", expect=1)[0]["problem"]["message"]
-        check(f"{source}/b: The file changed" in problem and "rescan" in problem, problem)
+        check(f"{source}/a: The file changed" in problem and "rescan" in problem, problem)
         node.weir("prep", "rescan", "s", "--watch")
         check(node.retrieved("s") == snapshot(source), "the data set differs")
 

@@ -67,11 +67,11 @@ export type Backup = {
   minSize: number
   repair: boolean
   at: string // The time of the daily run, in the node's time zone; empty if there is none.
-  exclude: string[] // For folder, the patterns of paths to leave out, as for `weir sync`.
+  exclude: string[] // For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
   links: boolean // For folder, store symbolic links.
   folders: boolean // For folder, store empty folders and the attributes of folders.
   delete: boolean // For folder and rescan, delete the entries that the source no longer has.
-  deleteExcluded: boolean // For folder, let `delete` also delete what is excluded.
+  deleteExcluded: boolean // For folder and rescan, let `delete` also delete what is excluded.
   allowEmpty: boolean // For folder and rescan, let `delete` mirror a folder that has no files left.
   excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
@@ -230,6 +230,8 @@ export type CidWithProposals = {
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
+  storage: Storage // The kind of its new copies.
+  storageNote?: string // What the config means for warm copies.
 }
 
 export type ClusterAudit = {
@@ -716,6 +718,13 @@ export type Dataset = {
   index: string // The root of the index; empty until the first preparation completes.
 }
 
+export type DatasetDefaults = {
+  storage: Storage // The kind of copies that the data set would get.
+  dealSize: number
+  fitDealSize: boolean // In warm storage, the default deal size is one that the providers take.
+  warning?: string // Why some of its CARs could get no copy.
+}
+
 export type DatasetDetails = {
   id: string
   name: string
@@ -759,6 +768,12 @@ export type DatasetDetails = {
   sourceMissing: boolean // The source folder is gone or empty.
   pieceLists: string[] // The paths of the piece lists that the pieces listener serves to anyone.
   waiting?: WaitingChanges // The small changes that a rescan job has collected. No provider has them yet.
+  storage: Storage // The kind of copies that it has, or that a replication would make.
+  exclude: string[] // The patterns of the paths that its scans leave out.
+  deleteExcluded: boolean
+  ignoreCtime: boolean
+  safeScan?: SafeScan // The newest scan whose index and CARs are all safe.
+  prunedCars: number // CARs that it no longer needs, and that are not given up yet.
 }
 
 export type DatasetEntry = {
@@ -769,6 +784,8 @@ export type DatasetEntry = {
   mode?: number // The permission bits, if the data set preserves them.
   mtime?: number // The modification time in Unix seconds, if the data set preserves it.
   mtimeNanos?: number
+  verdict?: Verdict // With `verdicts`: that of its CARs, and of an index that has it.
+  contents?: string[] // With `verdicts`: those CARs and that index.
 }
 
 export type DatasetEntryDetails = {
@@ -779,6 +796,8 @@ export type DatasetEntryDetails = {
   mode?: number // The permission bits, if the data set preserves them.
   mtime?: number // The modification time in Unix seconds, if the data set preserves it.
   mtimeNanos?: number
+  verdict?: Verdict // With `verdicts`: that of its CARs, and of an index that has it.
+  contents?: string[] // With `verdicts`: those CARs and that index.
   dataset: string // The data set's name.
   sources: {
     cid: string // The root of a CAR.
@@ -1277,6 +1296,7 @@ export type InstanceWithUsage = {
   wallet: string // Its default address.
   limits: Quota // 0 means no limit.
   usage?: Quota
+  warm?: WarmSpending // With `usage`: what its warm copies cost.
 }
 
 export type Invitation = {
@@ -1877,6 +1897,7 @@ export type ProviderLookup = {
   names: string[] // The metrics that the criteria use.
   providers: RankedProvider[] // The highest success rate comes first.
   total: number // How many match, regardless of the limit.
+  storage: Storage // The kind of storage that they offer.
 }
 
 export type ProviderProfile = {
@@ -1956,11 +1977,11 @@ export type QueueJob = {
   minSize: number
   repair: boolean
   at: string // The time of the daily run, in the node's time zone; empty if there is none.
-  exclude: string[] // For folder, the patterns of paths to leave out, as for `weir sync`.
+  exclude: string[] // For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
   links: boolean // For folder, store symbolic links.
   folders: boolean // For folder, store empty folders and the attributes of folders.
   delete: boolean // For folder and rescan, delete the entries that the source no longer has.
-  deleteExcluded: boolean // For folder, let `delete` also delete what is excluded.
+  deleteExcluded: boolean // For folder and rescan, let `delete` also delete what is excluded.
   allowEmpty: boolean // For folder and rescan, let `delete` mirror a folder that has no files left.
   excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
@@ -2131,6 +2152,7 @@ export type Replication = {
     path: string
     reason: string
   }[] // The first 1,000 of them.
+  storage: Storage // The kind of its copies.
 }
 
 export type ResolvedName = {
@@ -2204,6 +2226,12 @@ export type S3Key = {
   allowLocks: boolean
   maker: string // user:NAME or token:NAME. Empty if an earlier release made it.
   granted?: string // The id of the granted collection that it was made for.
+}
+
+export type SafeScan = {
+  index: string
+  time: number // When that index was first written.
+  current: boolean // No later scan has found a change.
 }
 
 export type Scheduler = {
@@ -2525,6 +2553,7 @@ export type Usage = {
   name: string
   limits: Quota
   usage: Quota
+  warm?: WarmSpending // What its warm copies cost.
 }
 
 export type User = {
@@ -2607,7 +2636,7 @@ export type Verdict = 'safe' | 'in-progress' | 'unprotected' | 'at-risk' | 'lost
 export type Versioning = 'off' | 'on' | 'suspended'
 
 export type WaitingChanges = {
-  files: number // With new bytes. 0 if only the index waits, as after renames.
+  files: number // With new bytes. 0 if only the index waits, as after renames or a large change.
   bytes: number
   until: number // When they are bought at the latest, by the node's clock.
   untilEpoch: number // The same by the chain. The earlier of the two counts.
@@ -2657,6 +2686,7 @@ export type WarmAccount = {
   onlyCatalog: boolean // No data is left, and the rent goes on for the catalog.
   ended: boolean // The rent was ended, and the funds are withdrawn as they become free.
   topUp: TopUp | null // What to pay, where, and by when. Null while there are no costs.
+  newInstanceBudget?: string // The budget that each new FFS instance gets.
 }
 
 export type WarmCopy = {
@@ -2697,6 +2727,11 @@ export type WarmSet = {
 export type WarmSizes = {
   rented: number // The bytes of all warm copies, including those being sent.
   uncompressed: number // What those copies would have without compression.
+}
+
+export type WarmSpending = {
+  used: string // Its share of a month of rent, and of the fees of the last 30 days, in attoUSDFC.
+  limit?: string // Its budget for those. Absent if it has none.
 }
 
 export type Webhook = {

@@ -1,5 +1,6 @@
 #include "actors/filecoin/deals/transfers/proposal_sender.hpp"
 
+#include "actors/datasets/replication/queue/requests.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/deals/needs.hpp"
@@ -190,10 +191,13 @@ std::optional<proposal_sender::delivery_outcome> proposal_sender::reason_not_to_
   }
   if (!owner_.env().cluster || !is_downloaded_here || parts_.shelf->has_file(r.piece))
     return std::nullopt;
-  if (cluster::is_held_elsewhere(owner_.env(), r.piece))
-    return owner_.current_epoch() + policy_.resend_margin < r.start
-               ? delivery_outcome::retry()
-               : delivery_outcome::failed(errc::cancelled, "The leader did not get the piece before the deal's start.");
+  if (cluster::is_held_elsewhere(owner_.env(), r.piece)) {
+    if (owner_.current_epoch() + policy_.resend_margin >= r.start)
+      return delivery_outcome::failed(errc::cancelled, "The leader did not get the piece before the deal's start.");
+    // The leader may have released its copy since the plan, and then no other work would fetch it.
+    owner_.env().directory->notify(stage_piece{r.piece});
+    return delivery_outcome::retry();
+  }
   // Cancelling the intent lets the piece's contents be packed again.
   return delivery_outcome::failed(errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.");
 }

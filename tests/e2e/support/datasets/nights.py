@@ -1,9 +1,12 @@
 """The nights of a data set `survey` that has a replication and the manual's rescan job, for tests and the benchmark."""
+import concurrent.futures
 import contextlib
+import os
 import pathlib
 import random
 import shutil
-from collections.abc import Iterator
+import threading
+from collections.abc import Callable, Iterator
 
 from support.checks import same
 from support.cluster.fixture import Cluster
@@ -19,6 +22,24 @@ MIN_PIECE = 2 * MIB
 PENDING = ("intended", "proposed", "published", "activated")
 
 
+@contextlib.contextmanager
+def changing(path: pathlib.Path, mode: str) -> Iterator[None]:
+    """Appends to the file with the mode `ab`, and overwrites its start with `r+b`."""
+    stopped = threading.Event()
+
+    def write() -> None:
+        while not stopped.wait(0.0002):
+            with path.open(mode) as file:
+                file.write(os.urandom(8))
+    writer = threading.Thread(target=write)
+    writer.start()
+    try:
+        yield
+    finally:
+        stopped.set()
+        writer.join()
+
+
 class Survey:
     def __init__(self, cluster: Cluster, api: Api, source: pathlib.Path, step: int = 10) -> None:
         self.cluster, self.api, self.source = cluster, api, source
@@ -30,8 +51,14 @@ class Survey:
     def status(self) -> Json:
         return self.api.get("/api/v1/datasets/survey")
 
+    def head(self) -> int:
+        return self.cluster.control.get("/devnet/status")["head"]
+
     def bought(self) -> int:
         return len(market_deals(self.cluster))
+
+    def alarms(self) -> list[Json]:
+        return [each for each in self.api.get("/api/v1/conditions")["items"] if each["severity"] == "serious"]
 
     def rescan(self) -> Json:
         run_job(self.api, "survey")
@@ -39,12 +66,41 @@ class Survey:
         check(run["state"] != "failed", run)
         return self.status()
 
+    def rescan_by_hand(self) -> Json:
+        weir(self.api, "prep", "rescan", "survey", "--watch")
+        return self.status()
+
+    def advance(self) -> None:
+        """One step, which is short during transfers, because they take real time."""
+        is_sending = self.step > 10 and any(self.api.get("/api/v1/deals", state=state)["items"] for state in PENDING[:2])
+        self.cluster.control.post("/devnet/advance", {"epochs": 5 if is_sending else self.step})
+
     def settle(self) -> None:
         """Moves the chain until nothing waits, and every CAR has its deals."""
         def is_safe() -> bool:
-            self.cluster.control.post("/devnet/advance", {"epochs": self.step})
+            self.advance()
             return self.status()["verdict"] == "safe" and not any(self.api.get("/api/v1/deals", state=state)["items"] for state in PENDING)
         eventually(is_safe, "the deals", interval=0.05)
+
+    def advance_until(self, probe: Callable[[], object], what: str) -> None:
+        eventually(lambda: self.advance() or probe(), what, interval=0.05)
+
+    def await_cars(self) -> None:
+        """Moves the chain until every CAR that does not wait has its deals."""
+        def have_deals() -> bool:
+            cars = self.api.everything("/api/v1/replications/survey/cars")
+            return (all(any(deal["state"] == "active" for deal in car["deals"]) for car in cars if not car["isIndex"])
+                    and not any(self.api.get("/api/v1/deals", state=state)["items"] for state in PENDING))
+        self.advance_until(have_deals, "the deals of the CARs")
+
+    def write_catalog(self) -> None:
+        with concurrent.futures.ThreadPoolExecutor() as pool:
+            waiting = pool.submit(weir, self.api, "catalog", "write", "--wait")
+            self.advance_until(waiting.done, "the catalog")
+            waiting.result()
+
+    def add_whole_car(self, night: int, size: int = 3_000_000) -> None:
+        write_tree(self.source, {f"nights/{night:03}.fits": random.Random(f"night {night}").randbytes(size)})
 
     def pass_days(self, days: int = 1) -> None:
         """Waits for the deals of whatever is due, before and afterwards."""
@@ -52,7 +108,7 @@ class Survey:
             if epochs:
                 self.cluster.control.post("/devnet/advance", {"epochs": epochs, "skip": True})
             waiting = self.status().get("waiting")
-            if not waiting or waiting["untilEpoch"] <= self.cluster.control.get("/devnet/status")["head"]:
+            if not waiting or waiting["untilEpoch"] <= self.head():
                 self.settle()
 
     def change(self, night: int) -> None:
@@ -80,7 +136,7 @@ class Survey:
 
 @contextlib.contextmanager
 def replicated_survey(folder: pathlib.Path, *options: str, prepare: tuple[str, ...] = (), members: int = 0,
-                      files: int = 4) -> Iterator[Survey]:
+                      files: int = 4, replicate: tuple[str, ...] = ()) -> Iterator[Survey]:
     """Files of one size, of which some are split, with one replica at providers that take no piece under MIN_PIECE."""
     source = folder / "in" / "survey"
     write_tree(source, {f"2024/{number:02}.fits": random.Random(number).randbytes(1_300_000) for number in range(files)})
@@ -95,6 +151,6 @@ def replicated_survey(folder: pathlib.Path, *options: str, prepare: tuple[str, .
         wallet = survey.api.post("/api/v1/wallets", {"name": "default"})["addr"]
         cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
         weir(survey.api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "4MiB", "--watch", *prepare)
-        weir(survey.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", 1, "--allow-padding")
+        weir(survey.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", 1, "--allow-padding", *replicate)
         survey.settle()
         yield survey
