@@ -2,11 +2,13 @@
 // holds; its money; its configuration as it is in force.
 import { useEffect, useState } from 'preact/hooks'
 import { asError, getNow, type ApiError } from '../api/http'
+import type { WarmAccount } from '../api/generated'
 import type { NodeInfo, Wallet } from '../api/types'
 import { FlowSection } from '../drawings/flowplot'
 import { useReturn } from '../live/again'
 import { onTransaction } from '../live/feed'
 import { hasChain, node, scarce } from '../live/node'
+import { useResource } from '../live/resource'
 import { session } from '../live/session'
 import { throttle } from '../live/throttle'
 import { Answer } from '../parts/answer'
@@ -49,18 +51,20 @@ function Wallets() {
     load()
     return onTransaction((t) => (t.events.some((e) => /^(wallet|message|deal)\./.test(e.kind)) || t.changes?.some((c) => c.table === 'wallets')) && load())
   }, [useReturn(error)])
+  // Warm storage is paid from an account of its own.
+  const paysFromWallets = useResource<WarmAccount>('/warm', []).value?.storage !== 'warm'
   const untold = wallets?.find((w) => w.problem)?.problem
   return (
     <section aria-label="Wallets">
       <h2>Wallets</h2>
       {error && <p class="quiet">{error.message}</p>}
-      {wallets?.length === 0 && <Empty title="No wallet addresses." command="weir wallet new">Weir needs a funded address to propose deals.</Empty>}
+      {wallets?.length === 0 && paysFromWallets && <Empty title="No wallet addresses." command="weir wallet new">Weir needs a funded address to propose deals.</Empty>}
       {untold && (
         <div class="words">
           <p><b>Balances are unavailable.</b> {untold.message}</p>
         </div>
       )}
-      {wallets && wallets.length > 0 && wallets.every(isEmpty) && (
+      {wallets && wallets.length > 0 && paysFromWallets && wallets.every(isEmpty) && (
         <div class="words">
           <p><b>All addresses are empty.</b> Stored data is not affected, but no deals can be proposed until an address is funded.</p>
         </div>

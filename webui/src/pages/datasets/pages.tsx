@@ -1,13 +1,13 @@
 // Data sets: the list, and one data set with its preparation and replication.
 import { useState } from 'preact/hooks'
-import type { Dataset, DatasetDetails, DatasetWithVerdict, Replication } from '../../api/generated'
+import type { Dataset, DatasetDefaults, DatasetDetails, DatasetWithVerdict, Replication } from '../../api/generated'
 import { at, send, wordsOf } from '../../api/http'
 import { session } from '../../live/session'
 import { Answer, Crumbs } from '../../parts/answer'
 import { Confirm } from '../../parts/confirm'
 import { ask, closeDialog, Dialog } from '../../parts/dialog'
 import { useSubmit } from '../../parts/submit'
-import { Bytes, Cid, Command, Facts } from '../../parts/text'
+import { Bytes, Cid, Command, Facts, When } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { Empty, ProblemLine, Trouble, Waiting } from '../../parts/trouble'
 import { VerdictWord } from '../../parts/verdict'
@@ -15,7 +15,7 @@ import { go, link } from '../../routes'
 import { bytes, count, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
-import { kinds, useAfterEvents, verdictKinds, type Paged } from './live'
+import { kinds, useAfterEvents, useSettled, verdictKinds, type Paged } from './live'
 import { ReplicationSection } from './replication'
 
 function stepOf(set: Dataset): string {
@@ -35,32 +35,38 @@ function Progress({ set }: { set: Dataset }) {
 }
 
 function NewDataset() {
-  const [form, setForm] = useState({ name: '', path: '', dealSize: '32GiB', public: false })
+  const [form, setForm] = useState({ name: '', path: '', dealSize: '', public: false })
+  const defaults = useAfterEvents<DatasetDefaults>('/dataset-defaults', [], { dealSize: useSettled(form.dealSize) || undefined }).value
+  const dealSize = form.dealSize || undefined
   const [error, setError] = useState('')
   const { busy, submit } = useSubmit(async () => {
     try {
-      const made = await send<Dataset>('POST', '/datasets', form)
+      const made = await send<Dataset>('POST', '/datasets', { ...form, dealSize })
       closeDialog()
       go(link('datasets', made.id))
     } catch (problem) {
       setError(wordsOf(problem))
     }
   })
-  const field = (name: 'name' | 'path' | 'dealSize') => (
-    <input type="text" required spellcheck={false} value={form[name]} onInput={(e) => setForm({ ...form, [name]: e.currentTarget.value })} />
+  const field = (name: 'name' | 'path' | 'dealSize', placeholder?: string) => (
+    <input type="text" required={name !== 'dealSize'} placeholder={placeholder} spellcheck={false} value={form[name]}
+      onInput={(e) => setForm({ ...form, [name]: e.currentTarget.value })} />
   )
   return (
     <Dialog title="New data set">
       <form onSubmit={submit}>
         <label>Name {field('name')}</label>
         <label>Source <span class="quiet">A folder under --reference-root, or s3://BUCKET/PREFIX</span> {field('path')}</label>
-        <label>Deal size {field('dealSize')}</label>
+        <label>
+          Deal size {defaults && <span class="quiet">For {defaults.storage} storage</span>} {field('dealSize', defaults ? bytes(defaults.dealSize) : undefined)}
+        </label>
+        {defaults?.warning && <p class="problem" role="alert">{defaults.warning}</p>}
         <label class="check">
           <input type="checkbox" checked={form.public} onChange={(e) => setForm({ ...form, public: e.currentTarget.checked })} /> Public (anyone can read the files and their names)
         </label>
         {error && <p class="problem" role="alert">{error}</p>}
         <footer>
-          <Command line={weir('prep start', [], { name: form.name || 'NAME', path: form.path || 'DIR', 'deal-size': form.dealSize, public: form.public })} />
+          <Command line={weir('prep start', [], { name: form.name || 'NAME', path: form.path || 'DIR', 'deal-size': dealSize, public: form.public })} />
           <button type="submit" class="primary" disabled={busy}>Prepare</button>
         </footer>
       </form>
@@ -115,12 +121,18 @@ function Actions({ set }: { set: Dataset }) {
       lost={['Its index, its local CARs and its replication']} kept={['What is left of the source', 'Its deals, until they end']}
       run={async () => (await send('DELETE', path), go(link('datasets')))} />,
   )
+  const prune = () => ask(
+    <Confirm title="Prune this data set?" verb="Prune" name={set.name} command={weir('prep prune', [set.name])} done="The data set is being pruned."
+      lost={['The CARs that no kept path needs, with the dropped paths and old versions in them']} kept={['Every path of the current index']}
+      run={() => send('POST', `${path}/prune`, {})} />,
+  )
   return (
     <>
       {set.index && <a class="button" href={link('datasets', set.id, 'files')}>Browse files</a>}
       {set.state === 'active' && <button type="button" onClick={act('PATCH', path, { state: 'paused' })}>Pause</button>}
       {(set.state === 'paused' || set.state === 'failed') && <button type="button" onClick={act('PATCH', path, { state: 'active' })}>Resume</button>}
       {set.state !== 'active' && session.value?.admin && <button type="button" onClick={act('POST', `${path}/rescan`)}>Rescan</button>}
+      {set.state === 'completed' && session.value?.admin && <button type="button" onClick={prune}>Prune…</button>}
       <button type="button" onClick={remove}>Remove…</button>
     </>
   )
@@ -145,6 +157,9 @@ function One({ id }: { id: string }) {
               ['Source', shown(set.path)],
               ['CARs', <Progress set={set} />],
               ['Deal size', <Bytes n={set.dealSize} />],
+              ['Storage', set.storage === 'warm' ? 'Warm storage' : 'Market deals'],
+              ['Newest safe scan', !set.safeScan ? 'None yet' : set.safeScan.current ? 'The latest' : <When ms={set.safeScan.time} />],
+              ['Excluded', set.exclude?.length ? shown(set.exclude.join(', ')) : 'Nothing'],
               ['Skipped', set.skipped ? <Command line={weir('prep skipped', [set.name])} /> : 'Nothing'],
               ['Index', set.index ? <Cid cid={set.index} href={link('dag', set.index)} /> : 'Not written yet'],
               ['IPNS name', set.ipns ? <Cid cid={set.ipns} /> : set.public ? 'Not published yet' : 'None, because the data set is not published. Its deals are public unless they are encrypted.'],

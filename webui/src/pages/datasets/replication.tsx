@@ -1,6 +1,6 @@
 // The replication of a data set: its rule, the providers that match it, and a grid of CARs by providers.
 import { useState } from 'preact/hooks'
-import type { Dataset, Deal, ProviderLookup, ReplicatedCar, Replication } from '../../api/generated'
+import type { DatasetDetails, Deal, ProviderLookup, ReplicatedCar, Replication } from '../../api/generated'
 import { send, wordsOf } from '../../api/http'
 import { markOfState, OneMark } from '../../drawings/six'
 import { ProviderLink } from '../../parts/providerlink'
@@ -15,14 +15,14 @@ const rowsPerPage = 50
 const shownProviders = 10
 const ended = ['rejected', 'failed', 'slashed', 'expired']
 
-function Matches({ criteria }: { criteria: string }) {
-  const { value, error } = useAfterEvents<ProviderLookup>('/provider-metrics', ['provider.', 'metrics.'], { criteria, limit: shownProviders })
+function Matches({ criteria, storage }: { criteria: string; storage?: string }) {
+  const { value, error } = useAfterEvents<ProviderLookup>('/provider-metrics', ['provider.', 'metrics.'], { criteria, storage, limit: shownProviders })
   if (error) return <p class="problem" role="alert">{error.message}</p>
   if (!value) return null
-  const names = [...new Set(['success_rate', 'price', ...value.names])].filter((name) => name !== 'provider')
+  const names = [...new Set(['success_rate', storage === 'warm' ? 'max_piece_size' : 'price', ...value.names])].filter((name) => name !== 'provider')
   return (
     <details open={criteria !== ''}>
-      <summary>{value.total === 1 ? '1 provider matches' : `${count(value.total)} providers match`}</summary>
+      <summary>{value.total === 1 ? '1 provider matches' : `${count(value.total)} providers match`}{storage === 'warm' && ' in warm storage'}</summary>
       <table class="small" aria-label="Matching providers">
         <thead><tr><th>Provider</th>{names.map((name) => <th key={name} class="right">{name}</th>)}</tr></thead>
         <tbody>
@@ -38,9 +38,9 @@ function Matches({ criteria }: { criteria: string }) {
   )
 }
 
-function Rule({ set, current }: { set: Dataset; current?: Replication }) {
+function Rule({ set, current }: { set: DatasetDetails; current?: Replication }) {
   const [criteria, setCriteria] = useState(current?.criteria ?? '')
-  const [replicas, setReplicas] = useState(String(current?.minReplicas ?? 3))
+  const [replicas, setReplicas] = useState(String(current?.minReplicas ?? (set.storage === 'warm' ? 2 : 3)))
   const [error, setError] = useState('')
   const settled = useSettled(criteria)
   const save = (body: object) =>
@@ -61,7 +61,7 @@ function Rule({ set, current }: { set: Dataset; current?: Replication }) {
         {current && <button type="button" onClick={() => save({ state: stopped ? 'active' : 'paused' })}>{stopped ? 'Resume deals' : 'Pause deals'}</button>}
       </div>
       {error && <p class="problem" role="alert">{error}</p>}
-      {!current?.auction && <Matches criteria={settled} />}
+      {!current?.auction && <Matches criteria={settled} storage={set.storage} />}
     </form>
   )
 }
@@ -105,7 +105,7 @@ function Grid({ id }: { id: string }) {
   )
 }
 
-export function ReplicationSection({ set }: { set: Dataset }) {
+export function ReplicationSection({ set }: { set: DatasetDetails }) {
   const all = useAfterEvents<Paged<Replication>>('/replications', ['replication.']).value
   if (!all) return <Waiting />
   const r = all.items.find((each) => each.datasetId === set.id)

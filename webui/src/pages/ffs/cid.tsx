@@ -29,6 +29,7 @@ function Deals({ e }: { e: CidShown }) {
     <section aria-label="Deals">
       <h2>Deals</h2>
       <p><VerdictWord of={e} dated /></p>
+      {e.storageNote && <p class="quiet">{e.storageNote}</p>}
       {copies > 0 && <CopiesLine copies={copies} deals={e.proposals} />}
       {e.proposals.length > 0 ? <DealRows deals={e.proposals} /> : <p class="quiet">{copies > 0 ? 'No deals have been proposed yet.' : 'Cold storage is disabled.'}</p>}
     </section>

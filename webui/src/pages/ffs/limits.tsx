@@ -8,7 +8,7 @@ import { useRecord, type Loaded } from '../../live/record'
 import { Command } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { link } from '../../routes'
-import { exactFil, exactSize, parseBytes, parseFil } from '../../words/amounts'
+import { exactFil, exactSize, parseBytes, parseFil, usdfc } from '../../words/amounts'
 import { amount, atLimit, fullness, hasLimit, limitFlags, limitsOf, type Limit, type LimitKind } from '../../words/limits'
 import { weir } from '../../words/shell'
 
@@ -30,7 +30,7 @@ type Draft = Record<LimitKind, string>
 const fields: { kind: LimitKind; label: string; help: string; wrong: string }[] = [
   { kind: 'bytes', label: 'Storage limit', help: 'Each stored or staged CID counts once, whether hot or cold. Uploads over the limit are rejected. Existing data is kept.', wrong: 'Enter a size such as 10 GiB or 500 MB, or 0 for no limit.' },
   { kind: 'jobs', label: 'Queued job limit', help: 'Pushes over the limit are rejected. Repairs and renewals are exempt.', wrong: 'Enter a whole number, or 0 for no limit.' },
-  { kind: 'spend', label: 'Spending limit', help: 'The total of deal payments and transfers since the instance was created.', wrong: 'Enter an amount such as 5 FIL or 20 nanoFIL, or 0 for no limit.' },
+  { kind: 'spend', label: 'Spending limit', help: 'The total of market deal payments and transfers since the instance was created.', wrong: 'Enter an amount such as 5 FIL or 20 nanoFIL, or 0 for no limit.' },
 ]
 
 function draftOf(limits: Quota): Draft {
@@ -56,7 +56,7 @@ export function LimitsForm({ of }: { of: Instance }) {
   const [name, setName] = useState(of.name)
   const [draft, setDraft] = useState(() => draftOf(of.limits))
   const [error, setError] = useState('')
-  const use = useUse(of).value?.usage
+  const { usage: use, warm } = useUse(of).value ?? {}
   const now = Object.fromEntries(fields.map(({ kind }) => [kind, read(kind, draft[kind])])) as Record<LimitKind, number | string | null>
   const bad = fields.some(({ kind }) => now[kind] === null)
   const wished = (bad ? of.limits : now) as unknown as Quota
@@ -94,6 +94,12 @@ export function LimitsForm({ of }: { of: Instance }) {
             {now[kind] === null && <p class="no" role="alert">{wrong}</p>}
           </div>
         ))}
+        {warm && (
+          <div class="field">
+            <p class="help use">Warm storage: {usdfc(warm.used)} a month {warm.limit ? `of a budget of ${usdfc(warm.limit)}` : '(no budget)'}</p>
+            {!theirs && <Command line={weir('warm budget', ['AMOUNT'], { owner: `ffs/${of.id}` })} />}
+          </div>
+        )}
         {error && <p class="problem" role="alert">{error}</p>}
         {!theirs && (
           <footer class="row">
