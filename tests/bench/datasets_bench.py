@@ -119,6 +119,24 @@ def nightly_pieces(folder: pathlib.Path, nights: int) -> int:
         return survey.bought() - before
 
 
+def bookkeeping_pieces(folder: pathlib.Path, nights: int) -> int:
+    """The pieces without a file, with one replica and the catalog. What still waits after the last night is bought, and counts."""
+    with replicated_survey(folder, "--encrypt", "--catalog") as survey:
+        survey.define_job()
+        survey.write_catalog()
+        before, cars = survey.bought(), survey.status()["generations"]
+        for night in range(nights):
+            survey.add_whole_car(night)
+            survey.rescan()
+            survey.await_cars()
+            survey.pass_days()
+        weir(survey.api, "prep", "flush", "survey")
+        survey.settle()
+        survey.write_catalog()
+        survey.check_files()
+        return survey.bought() - before - (survey.status()["generations"] - cars)
+
+
 def renamed_bytes(folder: pathlib.Path) -> tuple[float, int]:
     """The share of the files' bytes that new CARs have after every folder and file got another name, and the pieces bought."""
     with replicated_survey(folder, files=24) as survey:
@@ -135,6 +153,8 @@ def renamed_bytes(folder: pathlib.Path) -> tuple[float, int]:
 def measure_changes(report: Callable[..., None]) -> None:
     with scratch(keep_on_failure=False) as folder:
         report("pieces for each replica after 90 nights of 1 kB", nightly_pieces(folder, 90), 14, 7)
+    with scratch(keep_on_failure=False) as folder:
+        report("pieces of only an index or the catalog after 28 nights of one CAR", bookkeeping_pieces(folder, 28), 6, 2)
     with scratch(keep_on_failure=False) as folder:
         share, pieces = renamed_bytes(folder)
         report("per cent of the data bytes bought again after renaming everything", 100 * share, 0, 0, pieces=pieces)

@@ -2,11 +2,14 @@
 """Runs the commands of the manual's pages as they are printed. guide_runner.py says how.
 
 GUIDES has what each page leaves to its reader. Name pages to run only those: `guides_test.py s3.md ffs.md`.
+The pages of ON_BOTH_KINDS also run on a node from `weir init`, as the cases `ffs.md:warm` and `ffs.md:market`.
 """
+import dataclasses
 import pathlib
 import random
 from collections.abc import Callable
 
+from support.checks import same
 from support.clients.guide_runner import Guide, Reader, Step, check_against_help, commands_of, page_text
 from support.harness import ROOT, check, run_tests, write_tree
 from support.polling import eventually
@@ -30,6 +33,7 @@ DEPOSIT = "weir wallet deposit 10USDFC"
 FAST_CLOCK = "weir devnet clock fast --control http://127.0.0.1:3010"
 SAVE_WORDS = "weir wallet seed show --yes --json | jq -r .words > words"
 PROVIDERS = {"f01234": "f01000", "f05678": "f01001", "f09012": "f01002", "f09999": "f01002"}
+ON_BOTH_KINDS = ("ffs.md", "datasets.md", "estuary.md", "ipfs.md", "cluster.md")
 
 
 def steps(*all_steps: Step) -> Step:
@@ -50,6 +54,10 @@ def stop_node(reader: Reader) -> None:
 
 def await_backup(reader: Reader) -> None:
     eventually(lambda: reader.shell("weir queue show backup --json | jq -r .lastRun.state") == "done", "the backup")
+
+
+def await_deposit(reader: Reader) -> None:
+    eventually(lambda: int(reader.api.get("/api/v1/warm")["funds"]), "the deposit")
 
 
 def copy_piece(reader: Reader) -> None:
@@ -147,13 +155,29 @@ GUIDES = {
 }
 
 
-def follow(page: str) -> Callable[[pathlib.Path], None]:
+def on_node_of_init(page: str, storage: str) -> Guide:
+    """The page's guide for a funded node that `weir init` has set up with that kind of storage."""
+    guide = GUIDES[page]
+    options = {"warm": "--storage warm --budget 50USDFC --auto-deposit", "market": "--storage market --budget 100FIL/30d"}[storage]
+    funds = [*FUND_WARM, await_deposit] if storage == "warm" else [FUND_DEFAULT]
+    init = f"weir init --network {CHAIN} {options} --yes --data ~/weir --set private-webhooks=true --set reference-root=$HOME/data"
+    config = "~/.config/weir/config.toml"
+    setup = [DEVNET, FAST_CLOCK, f"{init} > words", f"cat schedulers.toml >> {config}", "weir node", *funds]
+    if page == "cluster.md":  # it runs `weir init` itself
+        return dataclasses.replace(guide, values={**guide.values, "--budget 10FIL/30d": options})
+    same_node = dict.fromkeys(("--data ~/weir --devnet", "--data ~/weir"), f"--config {config}")
+    return dataclasses.replace(guide, node=None, setup=[*setup, *guide.setup], values={**guide.values, **same_node})
+
+
+def follow(page: str, storage: str = "") -> Callable[[pathlib.Path], None]:
     def test(home: pathlib.Path) -> None:
         write_tree(home, {**{path: random.Random(path).randbytes(20_000) for path in SAMPLES}, **TEXTS})
         with Reader(home) as reader:
-            ran, _ = reader.follow(page_text(f"docs/{page}"), GUIDES[page])
+            ran, _ = reader.follow(page_text(f"docs/{page}"), on_node_of_init(page, storage) if storage else GUIDES[page])
+            if storage and page != "cluster.md":  # whose last command needs a stopped node
+                same(reader.api.get("/api/v1/warm")["storage"], storage)
         check(ran > 0, "no command of the page ran")
-    test.__name__ = page
+    test.__name__ = f"{page}:{storage}" if storage else page
     return test
 
 
@@ -166,4 +190,5 @@ def the_other_pages_name_real_commands_and_options(_: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([*map(follow, GUIDES), the_other_pages_name_real_commands_and_options])
+    on_both_kinds = [follow(page, storage) for page in ON_BOTH_KINDS for storage in ("warm", "market")]
+    run_tests([*map(follow, GUIDES), *on_both_kinds, the_other_pages_name_real_commands_and_options])

@@ -3,13 +3,13 @@
 
 They use the devnet's profile `public`. All have Singularity's configuration, and each core member has a public URL. One core
 member lacks the mount of the source. The leader loses its chain on the way, and goes on serving.
-The only commands are `weir prep start` and `weir rep start`.
+The disks of the core members are unequal. The only commands are `weir prep start` and `weir rep start`.
 WEIR_REHEARSAL=full stores ten times the disks of the core members together, as `./dev test long institute` does. Those disks cannot be
 much smaller: a member sets aside 34 MiB, and its records and its log take about 90 KiB for each CAR.
 The short form has the case without stored CARs only if it is named.
 
-The full form then goes on for 90 nights of additions, renames and deletions, loses all members, and compares a recovery with the source.
-The case `nights_of_changes_end_with_a_recovery` runs those nights alone, after a small data set. WEIR_NIGHTS shortens them.
+The cases of nights keep a small data set with three providers, on market deals and in warm storage. Each night has a whole CAR, a growing
+log, renames and deletions. Then all members are lost, and a recovery is compared with the source. WEIR_NIGHTS sets their number.
 """
 import contextlib
 import os
@@ -21,11 +21,12 @@ import sys
 import time
 from collections.abc import Callable
 
+from support.checks import same
 from support.cluster.faults import ChainLink, hide_mount
 from support.cluster.fixture import Cluster, Member
 from support.cluster.hosts import OutsideAddress
 from support.cluster.public import PublicCluster
-from support.datasets.nights import Survey
+from support.datasets.nights import DAY, Survey, changing
 from support.datasets.services import config
 from support.harness import DEADLINE, Failure, check, run_tests, weir, write_tree
 from support.home.link import enter_namespaces
@@ -33,12 +34,15 @@ from support.node.faults import small_disk
 from support.polling import eventually
 from support.recovery.steps import recover, seed_words
 from support.values import MIB, Json
+from support.warm.devnet import WarmDevnet
+from support.warm.site import Site
 
 IS_FULL = os.environ.get("WEIR_REHEARSAL") == "full"
 DISK, DEAL_SIZE = (128 * MIB, 16 * MIB) if IS_FULL else (64 * MIB, 8 * MIB)
 CORES = ("a", "b", "c")
-DATA = 10 * len(CORES) * DISK if IS_FULL else 2 * DISK
-NIGHTS = int(os.environ.get("WEIR_NIGHTS", "90"))
+DISKS = {"a": DISK, "b": DISK * 5 // 4, "c": DISK * 3 // 2, "api": DISK}
+DATA = 10 * sum(DISKS[name] for name in CORES) if IS_FULL else 2 * DISK
+NIGHTS = int(os.environ.get("WEIR_NIGHTS", "28" if IS_FULL else "2"))
 CONFIG = """
 keep-free = "{keep_free}"
 [database]
@@ -97,7 +101,7 @@ class Institute:
     def add_member(self, name: str, *options: object) -> Member:
         cluster, host = self.cluster, self.cluster.folder / f"host-{name}"
         host.mkdir()
-        disk = self.stack.enter_context(small_disk(host, DISK // MIB))
+        disk = self.stack.enter_context(small_disk(host, DISKS[name] // MIB))
         (cluster.folder / name).symlink_to(disk)
         settings = config(host, CONFIG.format(keep_free=DISK // 4, prefix=self.prefix.url))
         member = cluster.node(name, *options, *settings, "--chain", self.links[name].url, "--reference-root", self.source.parent,
@@ -130,10 +134,10 @@ class Institute:
         eventually(step, what, 100 * DEADLINE, interval=0.25)
         print(f"     {time.monotonic() - self.began:4.0f} s, sent {[size // MIB for size in self.sent().values()]} MiB: {what}", flush=True)
 
-    def start(self, *options: str) -> None:
+    def start(self, *options: str, replicas: int = 1) -> None:
         weir(self.api, "prep", "start", "--name", "survey", "--path", self.source, "--deal-size", f"{DEAL_SIZE // MIB}MiB",
              "--min-size", f"{DEAL_SIZE // MIB * 7 // 8}MiB", *options)
-        weir(self.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", 1, "--allow-padding")
+        weir(self.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", replicas, "--allow-padding")
 
     def replicate(self, *options: str) -> None:
         self.start(*options)
@@ -159,26 +163,36 @@ class Institute:
             check(read == path.read_bytes(), f"{path} differs")
 
     def pass_nights(self) -> None:
-        survey, words = Survey(self.cluster, self.api, self.source, 150), seed_words(self.api)
+        survey, words = Survey(self.cluster, self.api, self.source, 400), seed_words(self.api)
         survey.define_job("--delete")
-        pieces, cars = survey.bought(), survey.status()["generations"]
+        indexes, first_epoch = len(survey.status()["earlierIndexes"]), survey.head()
+        write_tree(self.source, {"logs/run.log": b"started\n"})
         for night in range(NIGHTS):
             survey.change(night)
-            survey.rescan()
+            survey.add_whole_car(night, DEAL_SIZE * 3 // 4)
+            with changing(self.source / "logs/run.log", "ab"):
+                same(survey.rescan()["skipped"], 0)
+            survey.await_cars()
             survey.pass_days()
-        weir(self.api, "prep", "flush", "survey")
-        survey.settle()
-        pieces, purchases = survey.bought() - pieces, -(-NIGHTS // 14)
-        print(f"     {time.monotonic() - self.began:4.0f} s: {NIGHTS} nights have bought {pieces} pieces", flush=True)
-        added = weir(self.api, "prep", "cars", "survey")[cars:]
-        check(pieces <= 2 * purchases and len(added) <= purchases and all(car["bytes"] < 50_000 for car in added), f"{pieces}, {added}")
+            same(survey.alarms(), [])
+        survey.rescan_by_hand()
+        self.await_safety(survey)
+        indexes = len(survey.status()["earlierIndexes"]) - indexes
+        print(f"     {time.monotonic() - self.began:4.0f} s: {NIGHTS} nights have bought {indexes} indexes", flush=True)
+        check(indexes <= (survey.head() - first_epoch) // (14 * DAY) + 1, f"{indexes} indexes")  # a night waits for its copies
+        survey.write_catalog()
 
         while self.cluster.members:
             self.cluster.members.pop().kill()
-        recover(self.cluster, words, "--data", self.cluster.folder / "recovered")
+        recover(self.cluster, words, "--data", self.cluster.folder / "recovered", "--explorer", self.cluster.control.base)
         survey.api = self.cluster.node("recovered", "--chain", self.cluster.devnet.addresses["rpc"]).restart().api
-        found, = survey.api.everything("/api/v1/datasets")
-        survey.check_files(found["name"])
+        survey.check_files()
+        self.await_safety(survey)
+
+    def await_safety(self, survey: Survey) -> None:
+        survey.settle()
+        survey.advance_until(lambda: survey.api.get("/api/v1/summary")["verdict"] == "safe", "a safe node")
+        same(survey.alarms(), [])
 
 
 def rehearse(folder: pathlib.Path, *options: str) -> None:
@@ -186,8 +200,6 @@ def rehearse(folder: pathlib.Path, *options: str) -> None:
         institute = Institute(cluster, stack)
         institute.replicate(*options)
         institute.check_outcome()
-        if IS_FULL and not options:
-            institute.pass_nights()
 
 
 def stored_cars_pass_through_small_disks(folder: pathlib.Path) -> None:
@@ -198,16 +210,28 @@ def cars_are_generated_by_the_members_that_serve_them(folder: pathlib.Path) -> N
     rehearse(folder, "--no-store")
 
 
-def nights_of_changes_end_with_a_recovery(folder: pathlib.Path) -> None:
-    with contextlib.ExitStack() as stack, PublicCluster(folder, "--metric-interval", "500ms") as cluster:
+def rehearse_nights(folder: pathlib.Path, storage: str) -> None:
+    with contextlib.ExitStack() as stack, PublicCluster(folder, "--metric-interval", "500ms", "--catalog",
+                                                        "--storage", storage) as cluster:
         institute = Institute(cluster, stack, DEAL_SIZE)
-        institute.start()
+        if storage == "warm":
+            Site(institute.api, WarmDevnet(cluster.control, "")).deposit("100USDFC")
+        institute.start(replicas=3)
         institute.until(lambda: institute.replication()["state"] == "completed", "the replication")
         institute.pass_nights()
+
+
+def nights_of_changes_end_with_a_recovery(folder: pathlib.Path) -> None:
+    rehearse_nights(folder, "market")
+
+
+def nights_in_warm_storage_end_with_a_recovery(folder: pathlib.Path) -> None:
+    rehearse_nights(folder, "warm")
 
 
 if __name__ == "__main__":
     enter_namespaces()
     subprocess.run(["ip", "link", "set", "lo", "up"], check=True)
     further = [cars_are_generated_by_the_members_that_serve_them] if IS_FULL or sys.argv[1:] else []
-    run_tests([stored_cars_pass_through_small_disks, *further, *([nights_of_changes_end_with_a_recovery] if sys.argv[1:] else [])])
+    run_tests([stored_cars_pass_through_small_disks, *further, nights_of_changes_end_with_a_recovery,
+               nights_in_warm_storage_end_with_a_recovery])

@@ -71,9 +71,10 @@ class Survey:
         return self.status()
 
     def advance(self) -> None:
-        """One step, which is short during transfers, because they take real time."""
-        is_sending = self.step > 10 and any(self.api.get("/api/v1/deals", state=state)["items"] for state in PENDING[:2])
-        self.cluster.control.post("/devnet/advance", {"epochs": 5 if is_sending else self.step})
+        """One step, which is long only while providers seal or prove. Transfers and retrieval checks take real time."""
+        pending = {state for state in PENDING if self.step > 10 and self.api.get("/api/v1/deals", state=state)["items"]}
+        is_sealing = pending and pending.isdisjoint(PENDING[:2])
+        self.cluster.control.post("/devnet/advance", {"epochs": self.step if is_sealing else min(self.step, 10)})
 
     def settle(self) -> None:
         """Moves the chain until nothing waits, and every CAR has its deals."""

@@ -19,14 +19,14 @@ USDFC = 10**18
 
 
 class Laptop(Machine):
-    def __init__(self, cluster: Cluster, usdfc: str, fil: str) -> None:
+    def __init__(self, cluster: Cluster, usdfc: str, fil: str, *options: str) -> None:
         network = Network(cluster)
         self.chain, self.net = ContractProxy(cluster), network.warm
         network.rpc = self.chain.url
         super().__init__(cluster.folder / "home", network)
         (self.home / "docs").mkdir(parents=True)
         cluster.others.append(self.node)
-        made = self.init()
+        made = self.init(*options)
         self.words, self.address, self.files = made["words"], made["address"], 0
         self.fund(fil)
         self.fund(usdfc)
