@@ -217,14 +217,29 @@ private:
     return newest_version(at, [](const entry_version&) { return true; });
   }
 
-  /// A path whose delete marker was pruned together with the version gets the marker back.
+  /// When the next version or delete marker of the path was written. Unset if there is none.
+  result<std::optional<unix_ms>> time_of_successor(const entry_version& old) const {
+    WEIR_TRY(const auto current, staged_.find<collection_entry>({old.entry.collection, old.entry.path}));
+    auto time = current ? std::optional{current->modified} : std::nullopt;
+    WEIR_CHECK(newest_version(old.entry, [&](const entry_version& other) {
+      if (other.sequence > old.sequence)
+        time = other.entry.modified;
+      return other.sequence <= old.sequence;
+    }));
+    return time;
+  }
+
+  /// A version whose delete marker was pruned together with it gets the marker back. Otherwise it would show in the
+  /// runs up to the path's next version, and they would not be whole.
   status restore_version(entry_version old) {
     collections::set_version_id(old.entry.headers, old.sequence); // the path may have another version "null" by now
-    WEIR_TRY(const auto current, staged_.find<collection_entry>({old.entry.collection, old.entry.path}));
-    WEIR_TRY(const auto newest, newest_version(old.entry));
-    if (!current && (!newest || newest->sequence < old.sequence)) {
-      entry_version marker{{old.entry.collection, old.entry.path}, old.sequence + 1, true};
+    WEIR_TRY(const auto next, time_of_successor(old));
+    entry_version marker{{old.entry.collection, old.entry.path}, old.sequence + 1, true};
+    WEIR_TRY(const auto taken, staged_.find<entry_version>({old.entry.collection, old.entry.path, ~marker.sequence}));
+    if (!taken && (!next || (old.replaced.value != 0 && *next > old.replaced))) {
       marker.entry.modified = old.replaced;
+      if (next)
+        collections::record_replacement(marker, *next, when_);
       collections::set_version_id(marker.entry.headers, marker.sequence);
       WEIR_CHECK(staged_.put(marker));
     }

@@ -56,6 +56,22 @@ def what_was_deleted_after_a_lost_write_comes_back(folder: pathlib.Path) -> None
         same({w.content(each)["copies"] for each in report["undeleted"]}, {2})
 
 
+def a_pruned_version_comes_back_with_its_delete_marker(folder: pathlib.Path) -> None:
+    with world(folder, *CATALOG) as w:
+        files = Files(w.api, copies=2, versions=True)
+        files.put("gap", OLD)
+        files.delete("gap")
+        files.put("gap", NEW)
+        w.settle()
+        files.put("lost", data_of("lost"))
+        files.change(keepLast=1)
+        prune(files)
+        same(files.history("gap"), [NEW])
+        w.write_catalog()
+        w.come_back()
+        same(Files(w.api).history("gap"), [NEW, None, OLD])
+
+
 def store_alone(w: World, files: Files, path: str) -> Json:
     content = {"id": files.put(path, data_of(files.route + path))["content"], "name": path}
     w.close_bucket(content)
@@ -166,5 +182,5 @@ def verify_covers_rules_and_holds(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([what_was_deleted_after_a_lost_write_comes_back, warm_copies_stay_until_the_write_is_safe_or_they_are_forced,
-               an_undone_overwrite_leaves_no_condition,
+               an_undone_overwrite_leaves_no_condition, a_pruned_version_comes_back_with_its_delete_marker,
                the_deals_of_a_held_deletion_are_renewed, no_rule_applies_until_the_node_is_resumed, verify_covers_rules_and_holds])
