@@ -80,6 +80,7 @@
 #include "actors/recovery/deletions/held_deletion_service.hpp"
 #include "actors/recovery/monitor/catalog_monitor.hpp"
 #include "actors/recovery/runs/run_service.hpp"
+#include "actors/recovery/vaults/vault_service.hpp"
 
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
@@ -204,6 +205,8 @@ WEIR_SERVICE(held_deletions,   true, recovery::make_held_deletion_service())
 WEIR_SERVICE(runs,             makes_deals(), recovery::make_run_service())
 WEIR_SERVICE(catalog_monitor,  makes_deals() && parts.detach,
              recovery::make_catalog_monitor(parts.chain, actors.warm_fetcher))
+WEIR_SERVICE(vaults,           options.core,
+             vaults::make_vault_service(shelf, actors.vault_fetcher, parts.pieces.parent_path()))
 
 // Data sets
 WEIR_SERVICE(datasets,          true,

@@ -14,6 +14,7 @@
 #include "actors/model/invariants/invariants.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/queue/job_progress.hpp"
+#include "actors/model/vaults/vault_access.hpp"
 #include "actors/recovery/catalog/part_supplier.hpp"
 #include "actors/service_table.hpp"
 #include "actors/store/holdings/pins.hpp"
@@ -249,6 +250,10 @@ private:
   bool can_fetch() const {
     return parts.fetcher || clustered();
   }
+  /// Null without a network, for an actor that reads no vault.
+  fetcher_actor provider_fetcher() const {
+    return parts.fetcher ? actors.piece_fetcher : fetcher_actor{};
+  }
   bool makes_deals() const {
     return options.core && parts.chain && parts.carrier && parts.fetcher;
   }
@@ -274,7 +279,8 @@ private:
             .archive = actors.archive,
             .held = actors.held,
             .link = actors.link,
-            .job_progress = actors.job_progress};
+            .job_progress = actors.job_progress,
+            .vaults = vaults_};
   }
 
   disk_policy disk_settings() const {
@@ -338,6 +344,8 @@ private:
   std::shared_ptr<collections::multipart_store> multiparts;
   std::shared_ptr<piece_shelf> shelf = std::make_shared<piece_shelf>(ledger, parts.pieces);
   std::shared_ptr<transfer_meter> meter = std::make_shared<transfer_meter>(parts.records);
+  std::shared_ptr<vault_access> vaults_ =
+      std::make_shared<vault_access>(backends()->open_vault, static_cast<bool>(parts.fetcher));
   tree actors;
   std::vector<child> children_;  ///< parallel to `actors.started`
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster

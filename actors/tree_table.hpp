@@ -34,6 +34,7 @@
 #include "actors/store/content/block_importer.hpp"
 #include "actors/store/content/content.hpp"
 #include "actors/store/piece_reader/decrypting_fetcher.hpp"
+#include "actors/store/piece_reader/vault_fetcher.hpp"
 #include "actors/store/pieces/builder.hpp"
 #include "actors/store/pieces/host.hpp"
 #include "actors/store/pieces/prover.hpp"
@@ -54,10 +55,12 @@ WEIR_ACTOR(alert_log,        alert_log_actor,        every_node,  true,
 // Pieces and local storage
 WEIR_ACTOR(warm_fetcher,     fetcher_actor,          every_node,  parts.fetcher,
            warm::spawn_warm_fetcher(system, env(), parts.fetcher))
-WEIR_ACTOR(piece_fetcher,    fetcher_actor,          every_node,  parts.fetcher,
-           spawn_decrypting_fetcher(system, env(), actors.warm_fetcher))
+WEIR_ACTOR(vault_fetcher,    fetcher_actor,          every_node,  true,
+           vaults::spawn_vault_fetcher(system, env(), actors.warm_fetcher))
+WEIR_ACTOR(piece_fetcher,    fetcher_actor,          every_node,  true,
+           spawn_decrypting_fetcher(system, env(), actors.vault_fetcher))
 WEIR_ACTOR(piece_builder,    piece_builder_actor,    leased,      options.core,
-           spawn_piece_builder(system, env(), shelf, actors.piece_fetcher, options.pieces, options.limits))
+           spawn_piece_builder(system, env(), shelf, provider_fetcher(), options.pieces, options.limits))
 WEIR_ACTOR(piece_host,       piece_host_actor,       every_node,  options.core,
            spawn_piece_host(system, env(), parts.pieces, meter, shelf))
 WEIR_ACTOR(piece_prover,     piece_prover_actor,     every_node,  options.core,
@@ -86,7 +89,7 @@ WEIR_ACTOR(object_store,     object_store_actor,     every_node,  options.api,
 // Data sets
 WEIR_ACTOR(dataset_reader,   dataset_reader_actor,   every_node,  options.api,
            spawn_dataset_reader(system, env(), {parts.pieces, parts.pieces.parent_path() / "datasets",
-                                                actors.piece_fetcher, actors.car_supplier, parts.datasets}))
+                                                provider_fetcher(), actors.car_supplier, parts.datasets}))
 
 // FFS
 WEIR_ACTOR(hot_store,        ffs::hot_layer_actor,   leader_only, runs_ffs(),

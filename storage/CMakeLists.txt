@@ -49,6 +49,17 @@ ${_words}};
 " @ONLY)
 set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/bip39_words.cpp" PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
 target_sources(weir_storage PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/bip39_words.cpp")
+# Each vault gets a copy of rescue.py.
+set_property(DIRECTORY APPEND PROPERTY CMAKE_CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/docs/examples/rescue.py")
+file(READ "${PROJECT_SOURCE_DIR}/docs/examples/rescue.py" _rescue_script)
+file(CONFIGURE OUTPUT "${CMAKE_CURRENT_BINARY_DIR}/rescue_script.cpp" CONTENT [=[#include <string_view>
+namespace weir::vaults {
+extern const std::string_view rescue_script;
+const std::string_view rescue_script = R"rescue(@_rescue_script@)rescue";
+}
+]=] @ONLY)
+set_source_files_properties("${CMAKE_CURRENT_BINARY_DIR}/rescue_script.cpp" PROPERTIES SKIP_PRECOMPILE_HEADERS ON)
+target_sources(weir_storage PRIVATE "${CMAKE_CURRENT_BINARY_DIR}/rescue_script.cpp")
 # The crash points of all domains become one list, so that adding one rebuilds only this file.
 file(GLOB_RECURSE _crash_files CONFIGURE_DEPENDS "${PROJECT_SOURCE_DIR}/storage/crash_points.txt"
   "${PROJECT_SOURCE_DIR}/actors/crash_points.txt" "${PROJECT_SOURCE_DIR}/node/crash_points.txt")

@@ -3,6 +3,7 @@
 #include "actors/model/buckets/succession.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/store/pieces/bucket_packing.hpp"
 #include "actors/store/pieces/freed_pages.hpp"
 #include "actors/support/service/service.hpp"
@@ -98,6 +99,8 @@ private:
 
   /// Waits for the previous bucket, so that only one bucket's plan and placements are in memory.
   task<nothing> pack_in_turn(const bucket_id& id) {
+    if (is_node_read_only(*newest()))
+      co_return fail(errc::precondition, read_only_node);
     if (awaits_asks_)
       WEIR_AWAIT_CHECK(await_asks(id));
     const task_promise<nothing> done;

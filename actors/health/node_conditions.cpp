@@ -7,11 +7,13 @@
 #include "actors/health/conditions/funds_condition.hpp"
 #include "actors/health/conditions/policy_conditions.hpp"
 #include "actors/health/conditions/unassigned_work.hpp"
+#include "actors/health/conditions/vault_conditions.hpp"
 #include "actors/health/outcome/backup_outcomes.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/archive_context.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/verdict/unread_copies.hpp"
 #include "actors/store/encryption/seed_check.hpp"
@@ -43,6 +45,8 @@ result<std::vector<condition>> find_payment_pause(const records::reader& state) 
         condition::of(payments_paused, "node", "payments", {errc::precondition, kind_of(payments_paused).headline}));
     paused.ageing = ageing::calendar;
     paused.since = pause->value.since;
+    if (is_node_read_only(state))
+      paused.remedy = read_only_node;
   }
   return found;
 }
@@ -168,6 +172,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
   add("seed", find_seed_problem(node, *state, query.seeds));
   add("pause", find_payment_pause(*state));
   add("policy", find_policy_differences(*state));
+  add("vaults", find_vault_conditions(*state, query.now.wall));
   const bool auto_deposit = cluster::is_auto_deposit_on(*state, node.env.archive.get());
   add("account", find_funds_condition(*state, auto_deposit, evidence_of(node.env.world)));
   add("sets", find_unknown_pieces(*state));

@@ -25,6 +25,7 @@ class held_releases;
 class job_progress_board;
 class service_directory;
 class uplink;
+class vault_access;
 
 struct outside_world {
   std::function<unix_ms()> wall;
@@ -70,6 +71,8 @@ struct domain {
   std::shared_ptr<uplink> link = {};        ///< set in every tree
   /// See actors/model/queue/job_progress.hpp. Set in every tree.
   std::shared_ptr<job_progress_board> job_progress = {};
+  /// See actors/model/vaults/vault_access.hpp. Set in every tree.
+  std::shared_ptr<vault_access> vaults = {};
 
   snapshot look() const { return commits.records->snapshot(); }
   /// Whether the node has seen the chain's head since it started, and that head is at most a day old. Only then do its

@@ -65,14 +65,6 @@ error refusal(const http::client_response& answer, const std::string& path) {
               path);
 }
 
-result<http::owned_bytes> read_part(int fd, const file_prefix& file, std::uint64_t offset) {
-  bytes part(std::min(part_size, file.size - offset));
-  WEIR_TRY(const auto got, read_at(fd, part, offset, file.path));
-  if (got != part.size())
-    return fail(errc::corrupt, "The CAR's file is truncated.", file.path);
-  return http::owned_bytes{std::move(part)};
-}
-
 } // namespace s3
 
 result<s3_location> s3_location::parse(std::string_view text) {
@@ -104,7 +96,7 @@ result<http::client_response> s3_store::send(clients::s3_request request) {
   if (answer && !clients::is_success(*answer, call.request.wants))
     return s3::refusal(*answer, url_of(call.request.key));
   if (!answer && answer.error().code != errc::cancelled)
-    return fail(errc::io, "S3 did not answer: " + answer.error().message, url_of(call.request.key));
+    return fail(no_answer, "S3 did not answer: " + answer.error().message, url_of(call.request.key));
   return answer;
 }
 
@@ -173,30 +165,62 @@ status s3_store::read(const list_entry& entry, const std::function<status(bytes_
   return {};
 }
 
-status s3_store::upload_parts(const std::string& name, const std::string& id, int fd, const file_prefix& file) {
+status s3_store::upload(const std::string& name, const vaults::file_producer& produce) {
+  std::string id;
   std::vector<std::string> etags;
-  for (std::uint64_t offset = 0; offset < file.size; offset += s3::part_size) {
-    WEIR_TRY(const auto part, s3::read_part(fd, file, offset));
-    WEIR_TRY(const auto answer, send(clients::s3_request::put_part(name, id, etags.size() + 1, part)));
+  bytes part;
+  const auto send_part = [&]() -> status {
+    if (id.empty()) {
+      WEIR_TRY(const auto started, send(clients::s3_request::start_parts(name)));
+      id = clients::xml_text(started.body, "UploadId");
+    }
+    WEIR_TRY(const auto answer,
+             send(clients::s3_request::put_part(name, id, etags.size() + 1, std::exchange(part, {}))));
     etags.emplace_back(answer.fields.get("ETag").value_or(""));
-  }
-  WEIR_CHECK(send(clients::s3_request::finish_parts(name, id, etags)));
-  return {};
+    return {};
+  };
+  const auto append = [&](bytes_view data) -> status {
+    while (!data.empty()) {
+      if (part.size() == s3::part_size)
+        WEIR_CHECK(send_part());
+      const auto next = data.first(std::min<std::size_t>(data.size(), s3::part_size - part.size()));
+      part.insert(part.end(), next.begin(), next.end());
+      data = data.subspan(next.size());
+    }
+    return {};
+  };
+  auto uploaded = [&]() -> status {
+    WEIR_CHECK(produce(append));
+    if (!id.empty())
+      WEIR_CHECK(send_part());
+    WEIR_CHECK(send(id.empty() ? clients::s3_request::put(name, std::move(part))
+                               : clients::s3_request::finish_parts(name, id, etags)));
+    return {};
+  }();
+  if (!uploaded && !id.empty())
+    (void)send(clients::s3_request::drop_parts(name, id));
+  return uploaded;
 }
 
 status s3_store::upload(const std::string& name, const file_prefix& file) {
   WEIR_TRY(const auto in, open_descriptor(file.path, O_RDONLY));
-  if (file.size <= s3::part_size) {
-    WEIR_TRY(const auto body, s3::read_part(in.get(), file, 0));
-    WEIR_CHECK(send(clients::s3_request::put(name, body)));
+  return upload(name, [&](const auto& sink) -> status {
+    constexpr std::uint64_t slice_size = 1 << 20;
+    bytes slice;
+    for (std::uint64_t offset = 0; offset < file.size; offset += slice.size()) {
+      slice.resize(std::min(slice_size, file.size - offset));
+      WEIR_TRY(const auto got, read_at(in.get(), slice, offset, file.path));
+      if (got != slice.size())
+        return fail(errc::corrupt, "The CAR's file is truncated.", file.path);
+      WEIR_CHECK(sink(slice));
+    }
     return {};
-  }
-  WEIR_TRY(const auto started, send(clients::s3_request::start_parts(name)));
-  const auto id = clients::xml_text(started.body, "UploadId");
-  auto uploaded = upload_parts(name, id, in.get(), file);
-  if (!uploaded)
-    (void)send(clients::s3_request::drop_parts(name, id));
-  return uploaded;
+  });
+}
+
+status s3_store::remove(const std::string& name) {
+  const auto answer = send({.verb = "DELETE", .key = name});
+  return answer || answer.error().code == errc::not_found ? status{} : answer.error();
 }
 
 } // namespace weir::datasets

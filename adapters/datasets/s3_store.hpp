@@ -7,6 +7,7 @@
 #include "adapters/s3/s3_session.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "storage/datasets/remote_source.hpp"
+#include "storage/vault/vault_store.hpp"
 
 namespace weir::datasets {
 
@@ -24,14 +25,17 @@ public:
 
   status list(const std::string& folder, const std::function<status(remote_item)>& visit) override;
   status read(const list_entry& entry, const std::function<status(bytes_view)>& sink) override;
-  /// A file of more than 16 MiB is sent in parts.
+  /// An object of more than 16 MiB is sent in parts. It exists only after a success.
+  status upload(const std::string& name, const vaults::file_producer& produce);
   status upload(const std::string& name, const file_prefix& file);
+  status remove(const std::string& name);
+
+  errc no_answer = errc::io; ///< the code of a request that gets no response
 
 private:
   /// The response is a success. errc::cancelled also during the delay before a retry.
   result<http::client_response> send(clients::s3_request request);
   status sleep(std::chrono::milliseconds time);
-  status upload_parts(const std::string& name, const std::string& id, int fd, const file_prefix& file);
   std::string url_of(const std::string& name) const;
 
   web& net_;

@@ -14,6 +14,9 @@ namespace weir {
 namespace datasets {
 class remote_source;
 }
+namespace vaults {
+class vault_store;
+}
 
 struct metric_update {
   bool complete = true;                    ///< replaces all that the source said before; otherwise it is merged
@@ -80,6 +83,8 @@ struct dataset_backends {
 
   /// `path` is s3://BUCKET/PREFIX.
   std::function<result<std::shared_ptr<datasets::remote_source>>(const std::string& path)> open_source;
+  /// The same for a vault. It sends no request.
+  std::function<result<std::shared_ptr<vaults::vault_store>>(const std::string& path)> open_vault;
   /// Writes the CAR under `name` to every configured destination.
   std::function<status(const std::string& name, const file_prefix& car)> export_car;
   /// Imports the CARs into an IPFS node and pins `root` instead of `previous`. Either CID may be empty.

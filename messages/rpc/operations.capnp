@@ -81,6 +81,7 @@ struct Api @0xaa3c62d65ff55bb5 {
   conditions @41 :ConditionsApi;
   alerts @42 :AlertsApi;
   dataReduction @43 :DataReductionApi;
+  vaults @44 :VaultsApi;
 }
 
 interface BlocksApi @0x83b0ee1acfe6c405 {
@@ -1170,6 +1171,24 @@ interface UsersApi @0xa08e96b1a242f183 {
   issued @10 (request :UsersIssuedRequest) -> UsersIssuedResult;
   # List the S3 keys and share links of others that end when the user is deleted.
   # `users.issued`. For the operator.
+}
+
+interface VaultsApi @0xedf2635fbf020e51 {
+  list @0 () -> VaultList;
+  # List the vaults, and up to which runs they are complete.
+  # `vaults.list`. For the operator.
+  add @1 (request :VaultsAddRequest) -> Vault;
+  # Keep every piece and the catalog in a folder or below an S3 prefix too.
+  # `vaults.add`. For the operator.
+  sync @2 (request :VaultsSyncRequest) -> Vault;
+  # Pack the open buckets now, and bring the vault up to date. Each piece can cost a fee.
+  # `vaults.sync`. For the operator.
+  check @3 (request :VaultsCheckRequest) -> Vault;
+  # Read all files of the vault, and write the damaged ones again.
+  # `vaults.check`. For the operator.
+  remove @4 (request :VaultsRemoveRequest);
+  # Stop using a vault. Its files stay.
+  # `vaults.remove`. For the operator.
 }
 
 interface WalletsApi @0x9deec89d000b78ef {
@@ -7085,6 +7104,59 @@ struct UsersRecord @0xddfb31c78db9b673 {
   deleting @5 :Bool;
   deleted @6 :Bool;
   address @7 :Text;
+}
+
+struct Vault @0x8bb3985da20a72d2 {
+  name @0 :Text;
+  place @1 :Text; # A folder on the node's machine, or s3://BUCKET/PREFIX.
+  state @2 :Text; # One of: ready, filling, failing, read-only, absent.
+  problem @3 :Problem; # Why it is failing, read-only or absent.
+  runs @4 :List(VaultRun); # For each collection, the newest run that the vault and the seed words bring back whole.
+  written @5 :Int64; # The time of the records in its catalog; 0 before the first.
+  seen @6 :Int64; # When it was last attached, to the hour.
+  checked @7 :Int64; # When files were last read back, by the daily sample or a check; 0 for never.
+  pieces @8 :UInt64; # Its intact pieces.
+  size @9 :UInt64; # Their size. In bytes.
+  missing @10 :UInt64; # The needed pieces that it lacked when it was last seen.
+  leftOut @11 :UInt64; # Plain pieces and the CARs of data sets, which it does not take.
+  damaged @12 :UInt64; # The files that were found damaged or gone since the last check began.
+  syncing @13 :Bool; # A requested sync has not ended.
+  checking @14 :Bool; # A requested check has not ended.
+  allowPlain @15 :Bool;
+  keepAll @16 :Bool;
+  expectEvery @17 :UInt64 = 2592000; # In seconds.
+  warnings @18 :List(Text); # About its place; only in the response that adds it.
+}
+
+struct VaultList @0x9378d41ff496371e {
+  items @0 :List(Vault);
+}
+
+struct VaultRun @0xd4ef4c94a54612fb {
+  collection @0 :Text; # The collection's name.
+  owner @1 :Text; # Its owner.
+  run @2 :UInt64; # The number of the run.
+  ended @3 :Int64; # When the run ended.
+}
+
+struct VaultsAddRequest @0xd4bb985e1616471e {
+  name @0 :Text; # Required. Up to 32 letters, digits, '-' and '_'.
+  place @1 :Text; # Required. An absolute path on the node's machine, or s3://BUCKET/PREFIX. It must be empty, or a vault of this seed.
+  allowPlain @2 :Bool; # Also take the pieces that are not encrypted.
+  keepAll @3 :Bool; # Never delete a file in it.
+  expectEvery @4 :UInt64 = 2592000; # Warn when it has been absent for this long (default: 30d). In seconds.
+}
+
+struct VaultsCheckRequest @0x94493f9423baa037 {
+  name @0 :Text; # The vault's name.
+}
+
+struct VaultsRemoveRequest @0xca6e8f6c83cae03d {
+  name @0 :Text; # The vault's name.
+}
+
+struct VaultsSyncRequest @0xd6f5b7aab2c28a20 {
+  name @0 :Text; # The vault's name.
 }
 
 struct WaitingChanges @0xb70095e3d56b3f04 {

@@ -185,6 +185,9 @@ constexpr std::array kinds{
                "Deletions in a collection no longer keep the copies of a piece at its providers."},
     event_info{grant_changed, "grant.changed", "A user was given access to a collection, or another kind of access."},
     event_info{grant_revoked, "grant.revoked", "A user's access to a collection has ended."},
+    event_info{vault_changed, "vault.changed", "A vault was added, or its state has changed."},
+    event_info{vault_removed, "vault.removed", "The node no longer uses a vault. Its files stay."},
+    event_info{vault_piece, "vault.piece", "A vault has gained or lost a piece that has no intact file on the node."},
 };
 
 } // namespace listed
@@ -197,7 +200,7 @@ constexpr bool kinds_in_order() {
   return true;
 }
 static_assert(kinds_in_order(), "the kinds follow the order of the enumeration");
-static_assert(kinds.back().kind == event_kind::grant_revoked, "a kind without an entry");
+static_assert(kinds.back().kind == event_kind::vault_piece, "a kind without an entry");
 
 } // namespace
 

@@ -170,6 +170,9 @@ enum class event_kind : std::uint16_t {
   deletion_released,
   grant_changed,
   grant_revoked,
+  vault_changed,
+  vault_removed,
+  vault_piece,
 };
 
 struct event_info {

@@ -131,6 +131,8 @@ enum class table_id : std::uint8_t {
   run_marks = 245,
   cluster_policies = 246,
   collection_grants = 250,
+  vaults = 253,
+  vault_pieces = 254,
 };
 
 /// Puts `value`, or deletes when there is none.

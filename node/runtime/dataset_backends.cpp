@@ -5,6 +5,7 @@
 #include "adapters/datasets/market_services.hpp"
 #include "adapters/datasets/pando.hpp"
 #include "adapters/datasets/s3_store.hpp"
+#include "adapters/datasets/s3_vault.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
@@ -14,6 +15,37 @@
 namespace weir {
 
 namespace {
+
+result<clients::s3_endpoint> s3_endpoint_of(const node_options& options) {
+  const auto get = [&options](const std::string& name) { return singularity_setting(options, name); };
+  clients::s3_endpoint endpoint{get("dataset_s3.url"), get("dataset_s3.region"), {}};
+  if (endpoint.region.empty())
+    endpoint.region = "us-east-1";
+  if (const auto file = get("dataset_s3.credentials_file"); !file.empty()) {
+    const auto read = [file, profile = get("dataset_s3.profile")]() -> result<datasets::aws_credentials> {
+      WEIR_TRY(const auto text, read_secret_file(file, "credentials file"));
+      return datasets::parse_aws_credentials(text, profile);
+    };
+    WEIR_TRY(endpoint.who, read());
+    if (std::error_code code; std::filesystem::is_regular_file(file, code)) // a pipe can be read only once
+      endpoint.reload = read;
+  }
+  return endpoint;
+}
+
+result<std::shared_ptr<datasets::s3_store>> open_s3_store(const std::shared_ptr<datasets::web>& net,
+                                                          clients::s3_endpoint endpoint, const std::string& path) {
+  WEIR_TRY(auto location, datasets::s3_location::parse(path));
+  endpoint.who = endpoint.reload ? endpoint.reload().value_or(endpoint.who) : endpoint.who;
+  return std::make_shared<datasets::s3_store>(*net, std::move(endpoint), std::move(location));
+}
+
+result<std::shared_ptr<vaults::vault_store>> open_vault_at(const std::shared_ptr<datasets::web>& net,
+                                                           const clients::s3_endpoint& endpoint,
+                                                           const std::string& path) {
+  WEIR_CHECK(datasets::s3_location::parse(path));
+  return datasets::open_s3_vault([net, endpoint, path] { return open_s3_store(net, endpoint, path); });
+}
 
 struct dataset_backend_builder {
   const node_options& options;
@@ -95,30 +127,11 @@ struct dataset_backend_builder {
     return {};
   }
 
-  result<clients::s3_endpoint> s3_endpoint() const {
-    clients::s3_endpoint endpoint{get("dataset_s3.url"), get("dataset_s3.region"), {}};
-    if (endpoint.region.empty())
-      endpoint.region = "us-east-1";
-    if (const auto file = get("dataset_s3.credentials_file"); !file.empty()) {
-      const auto read = [file, profile = get("dataset_s3.profile")]() -> result<datasets::aws_credentials> {
-        WEIR_TRY(const auto text, read_secret_file(file, "credentials file"));
-        return datasets::parse_aws_credentials(text, profile);
-      };
-      WEIR_TRY(endpoint.who, read());
-      if (std::error_code code; std::filesystem::is_regular_file(file, code)) // a pipe can be read only once
-        endpoint.reload = read;
-    }
-    return endpoint;
-  }
-
   status add_storage() {
-    WEIR_TRY(const auto endpoint, s3_endpoint());
-    const auto open = [net = net, endpoint](const std::string& path) -> result<std::shared_ptr<datasets::s3_store>> {
-      WEIR_TRY(auto location, datasets::s3_location::parse(path));
-      auto current = endpoint;
-      current.who = endpoint.reload ? endpoint.reload().value_or(endpoint.who) : endpoint.who;
-      return std::make_shared<datasets::s3_store>(*net, std::move(current), std::move(location));
-    };
+    WEIR_TRY(const auto endpoint, s3_endpoint_of(options));
+    const auto open = std::bind_front(open_s3_store, net, endpoint);
+    if (!endpoint.url.empty())
+      made.open_vault = std::bind_front(open_vault_at, net, endpoint);
     if (!endpoint.url.empty())
       made.open_source = [open](const std::string& path) -> result<std::shared_ptr<datasets::remote_source>> {
         WEIR_TRY(std::shared_ptr<datasets::remote_source> store, open(path));
@@ -148,6 +161,15 @@ struct dataset_backend_builder {
 };
 
 } // namespace
+
+result<std::shared_ptr<vaults::vault_store>> open_vault(const node_options& options, const std::string& place) {
+  if (!datasets::is_remote_source(place))
+    return vaults::open_folder_vault(place);
+  WEIR_TRY(const auto endpoint, s3_endpoint_of(options));
+  if (endpoint.url.empty())
+    return fail(errc::usage, "An S3 vault needs --vault-url, and usually --vault-credentials-file.", place);
+  return open_vault_at(std::make_shared<datasets::web>(), endpoint, place);
+}
 
 result<std::shared_ptr<const dataset_backends>> open_dataset_backends(const node_options& options,
                                                                       const dataset_backend_parts& parts) {

@@ -18,4 +18,7 @@ struct dataset_backend_parts {
 result<std::shared_ptr<const dataset_backends>> open_dataset_backends(const node_options& options,
                                                                       const dataset_backend_parts& parts);
 
+/// For a command that runs without a node. S3 has the endpoint and the credentials of [dataset_s3].
+result<std::shared_ptr<vaults::vault_store>> open_vault(const node_options& options, const std::string& place);
+
 } // namespace weir

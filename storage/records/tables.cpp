@@ -79,6 +79,8 @@ constexpr auto table_names = std::to_array<std::pair<table_id, std::string_view>
     {table_id::collection_policies, "collection-policies"},
     {table_id::collection_documents, "collection-documents"},
     {table_id::collection_grants, "collection-grants"},
+    {table_id::vaults, "vaults"},
+    {table_id::vault_pieces, "vault-pieces"},
     {table_id::entry_versions, "entry-versions"},
     {table_id::content_versions, "content-versions"},
     {table_id::version_totals, "version-totals"},

@@ -47,9 +47,9 @@ TEST_F(actor_table, the_api_role_follows_the_chain_but_has_no_buckets_deals_or_f
   options.core = false;
   start();
   EXPECT_EQ(names_without_services(),
-            (std::vector<std::string>{"timer", "ticker", "alert_log", "warm_fetcher", "piece_fetcher", "chain_watcher",
-                                      "retriever", "block_importer", "keeper", "content", "object_store",
-                                      "dataset_reader", "eraser"}));
+            (std::vector<std::string>{"timer", "ticker", "alert_log", "warm_fetcher", "vault_fetcher", "piece_fetcher",
+                                      "chain_watcher", "retriever", "block_importer", "keeper", "content",
+                                      "object_store", "dataset_reader", "eraser"}));
   for (const char* name :
        {"wallet", "copy_checker", "accounts", "credentials", "collections", "pins", "deletions", "local_store"})
     EXPECT_TRUE(runs(name)) << name;
@@ -78,7 +78,7 @@ TEST_F(actor_table, a_node_without_a_network_stores_and_packs) {
   start();
   EXPECT_FALSE(runs("deal_maker"));
   EXPECT_FALSE(domain_tree.chain_watcher);
-  EXPECT_FALSE(domain_tree.piece_fetcher);
+  EXPECT_FALSE(domain_tree.warm_fetcher);
   caf::anon_send(domain_tree.ticker, tick{epoch{100}, epoch{100}}); // without a chain, the node sends the ticks
   auto stored = upload("file", random_bytes(10'000));
   ASSERT_TRUE(close_global());

@@ -144,6 +144,7 @@ GUIDES = {
         setup=[DEVNET, f"weir init --network {CHAIN} --budget none > words", "weir node", FUND_DEFAULT, *STORE_PHOTOS, copy_piece],
         before={"weir token rm": "weir token new admin --admin", "mv ": stop_node},
         not_run={"weir car extract cars/": "needs the CARs of a data set"}),
+    "vaults.md": Guide(values={"/media/ann/usb/weir": "~/vault"}),
     "wallets.md": Guide(
         node=None,
         setup=["umask 077; echo the old secret > old; echo the new secret > new",

@@ -98,10 +98,10 @@ def after_a_crash_the_token_goes_to_no_other_server(folder: pathlib.Path) -> Non
 def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathlib.Path) -> None:
     home, config = with_fake_systemd(folder, "exit 1"), folder / ".config/weir/config.toml"
     with Cluster(folder, 0) as network:
-        status, screen = at_terminal(init_words(network), home, "5USDFC", "", "", "wrong")
+        status, screen = at_terminal(init_words(network), home, "5USDFC", "", "", "", "wrong")
         check(status == 1 and "not the word" in screen and not config.exists(), screen)
         check(screen.index("for each TiB") < screen.index("How much"), screen)
-        status, screen = at_terminal([*init_words(network), "--force"], home, "5USDFC", "", "", seed_word, seed_word)
+        status, screen = at_terminal([*init_words(network), "--force"], home, "5USDFC", "", "", "", seed_word, seed_word)
         check(status == 0 and tomllib.loads(config.read_text())["auto-deposit"], screen)
         status, screen = at_terminal([*init_words(network), "--force", "--yes", "--budget", "5USDFC", "--keep-free", "none"], home)
         check(not {"keep-free", "min-free", "offload-early"} & set(tomllib.loads(config.read_text())), screen)

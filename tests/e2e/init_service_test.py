@@ -18,7 +18,7 @@ def the_user_unit_runs_the_node_of_init(folder: pathlib.Path) -> None:
     home = with_fake_systemd(folder) | {"XDG_CONFIG_HOME": str(folder / "100% $mine")}
     unit = folder / "100% $mine/systemd/user/weir.service"
     with Cluster(folder, 0) as network, socket.socket(socket.AF_UNIX, socket.SOCK_DGRAM) as manager:
-        status, screen = at_terminal([*init_words(network), "--budget", "none"], home, "maybe", "", seed_word, seed_word)
+        status, screen = at_terminal([*init_words(network), "--budget", "none"], home, "", "maybe", "", seed_word, seed_word)
         check(status == 0 and "runs as a service" in screen, screen)
         calls = (folder / "calls").read_text()
         check(f"enable --quiet {unit}\nsystemctl --user restart weir.service\n" in calls and f"enable-linger {os.getuid()}" in calls, calls)

@@ -63,7 +63,7 @@ def init_asks_at_a_terminal_until_the_answer_is_valid(folder: pathlib.Path) -> N
     keyboard, terminal = pty.openpty()
     with Cluster(folder, 0) as network:
         chain = network.devnet.addresses["rpc"]
-        os.write(keyboard, f"moon\n{chain}\n\n\n2FIL/30d\nmonitor\nhttps://monitor.invalid/ping\nmuch\n20GiB\n".encode())
+        os.write(keyboard, f"moon\n{chain}\n\n\n2FIL/30d\nmonitor\nhttps://monitor.invalid/ping\nmuch\n20GiB\n\n".encode())
         done = subprocess.run([WEIR, "init", "--json"], stdin=terminal, capture_output=True, text=True,
                               env=with_fake_systemd(folder, "exit 1"), timeout=DEADLINE, check=False)
     os.close(keyboard)

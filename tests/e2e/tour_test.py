@@ -22,7 +22,7 @@ GUIDE = "docs/home-backup.md"
 RECIPIENT = "0x" + "12" * 20
 FILES = {"Documents/letter.txt": b"Dear Bo\n", "Documents/tax.pdf": b"%PDF", "Pictures/a.jpg": random.Random(1).randbytes(300_000)}
 INIT_ANSWERS = {r"cost a month\?.*\n> ": "60USDFC", r"Should the node .*\n> ": "yes", r"heartbeat\?.*\n> ": "none",
-                r"what is word.*\n> ": seed_word}
+                r"the vault\?.*\n> ": "none", r"what is word.*\n> ": seed_word}
 
 
 def section(page: str, title: str) -> str:
@@ -83,7 +83,8 @@ def the_backup_example_shows_real_output(folder: pathlib.Path) -> None:
     with Cluster(folder, 0) as network, Terminal(folder / "ann") as terminal:
         WarmDevnet(network.control, "").upgrade(contracts="1.6.0")
         for command, printed in re.findall(r"^\$ (.*)\n((?:[^$].*\n)*)", block, re.MULTILINE):
-            shown = terminal.paste(on_devnet(command, network), INIT_ANSWERS).replace(str(folder), "/home")
+            typed = on_devnet(command, network).replace("/media/ann/usb", str(folder))
+            shown = terminal.paste(typed, INIT_ANSWERS).replace(str(folder), "/home")
             check_output(printed, shown)
 
 

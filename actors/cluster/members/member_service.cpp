@@ -4,6 +4,7 @@
 #include "actors/cluster/members/removal_check.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/credentials/makers.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/replicas/components.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
@@ -123,6 +124,8 @@ task<leader_view> transfer(const request_context& c, const transfer_request& q) 
 task<nothing> resume_payments(const request_context& c, const resume_payments_request& /*q*/) {
   return c.commit([](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto pause, newest.find<payment_pause>(payment_pause::key));
+    if (is_node_read_only(newest))
+      return fail(errc::precondition, read_only_node);
     transaction_builder t;
     if (pause)
       t.remove(*pause).say(event_kind::payments_resumed, "cluster");

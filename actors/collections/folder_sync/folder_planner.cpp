@@ -6,6 +6,7 @@
 #include "storage/import/extra_attributes.hpp"
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/support/deletion_guard.hpp"
+#include "storage/vault/vault_store.hpp"
 
 #include <algorithm>
 
@@ -168,6 +169,8 @@ status folder_planner::visit_folder(const std::string& inside, const struct stat
     return leave_out(*why, inside);
   if (is_data_folder(disk))
     return leave_out(remark::data_folder, inside);
+  if (vaults::is_vault_folder(disk))
+    return leave_out(remark::vault, inside);
   if (options_.limits.exclude_caches && is_cache_folder(disk))
     return leave_out(remark::cache, inside);
   if (disk.ends_with("/lost+found") && ::faccessat(AT_FDCWD, disk.c_str(), R_OK, AT_EACCESS) != 0)

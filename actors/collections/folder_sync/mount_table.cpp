@@ -134,6 +134,8 @@ bool is_cache_folder(const std::string& path) {
 std::string left_out_note(remark why, const std::string& path) {
   if (why == remark::data_folder)
     return data_folder_note(path);
+  if (why == remark::vault)
+    return path + " is a vault and is left out.";
   return path + (why == remark::own_mount ? " is mounted by `weir mount`" : " is another file system")
          + " and is left out.";
 }

@@ -11,6 +11,7 @@ namespace weir::folder_sync {
 /// Why a path is worth a note, although it is no failure.
 enum class remark : std::uint8_t {
   data_folder,
+  vault,
   own_mount,
   other_file_system,
   cache,

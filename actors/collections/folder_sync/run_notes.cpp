@@ -17,7 +17,8 @@ std::pair<bool, std::ptrdiff_t> obscurity_of(const std::string& path) {
 }
 
 bool has_note_for_each(remark what) {
-  return what == remark::data_folder || what == remark::own_mount || what == remark::other_file_system;
+  return what == remark::data_folder || what == remark::vault || what == remark::own_mount
+         || what == remark::other_file_system;
 }
 
 /// The text before the paths.

@@ -14,4 +14,16 @@ inline bool is_node_paused(const records::reader& state) {
   return !pause || pause->has_value();
 }
 
+/// The reason of a pause that never ends. The node's records know nothing of its later deals, so those would go
+/// unrenewed, and its history could outrank a newer one.
+inline constexpr const char* recovery_without_chain = "recovery without a chain";
+inline constexpr const char* read_only_node =
+    "The node was recovered without its chain, so it only serves its data. To go on, "
+    "recover again with `weir recover --vault PLACE --chain URL`.";
+
+inline bool is_node_read_only(const records::reader& state) {
+  const auto pause = state.get<cluster::payment_pause>(cluster::payment_pause::key);
+  return pause && pause->value.reason == recovery_without_chain;
+}
+
 } // namespace weir

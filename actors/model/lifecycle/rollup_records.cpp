@@ -12,6 +12,7 @@
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "messages/types/ffs.hpp"
 
 namespace weir {
@@ -146,18 +147,23 @@ struct rolling {
            && !datasets::is_replaced_content(state, c).value_or(false);
   }
 
-  result<bool> is_lost(const content& c, const content_places& places) {
+  /// Vaults count only if `with_vaults` is set.
+  result<bool> is_lost(const content& c, const content_places& places, bool with_vaults) {
+    const auto has_source = [&](const cid& id) -> result<bool> {
+      WEIR_TRY(const bool held, has_copy(id));
+      return held || !with_vaults ? result<bool>{held} : vaults::is_in_vault(state, id);
+    };
     const bool only_in_piece = !c.local && is_only_in_piece(c, places);
     const bool is_here = c.local && !(c.state == content_state::degraded && c.problem.code == errc::corrupt);
     if (is_here || (c.copies == 0 && !only_in_piece))
       return false;
     bool missing = false;
     for (auto& at : places.readable()) {
-      WEIR_TRY(bool held, has_copy(at.piece));
+      WEIR_TRY(bool held, has_source(at.piece));
       missing = missing || (!held && (only_in_piece || !is_elsewhere(c, at.piece)));
     }
     if (missing && places.old) {
-      WEIR_TRY(bool held, has_copy(places.old->piece));
+      WEIR_TRY(bool held, has_source(places.old->piece));
       missing = !held;
     }
     if (!missing)
@@ -218,11 +224,17 @@ struct rolling {
     WEIR_CHECK(add_problems_of_parts(after, places));
     bool failing = !after.terms.own && (s == content_state::degraded || has_found_no_provider(after.problem));
     after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
-    WEIR_TRY(after.lost, is_lost(after, places));
+    WEIR_TRY(const bool has_no_copy, is_lost(after, places, false));
+    WEIR_TRY(after.lost, has_no_copy ? is_lost(after, places, true) : result<bool>{false});
+    const bool is_only_in_vault = has_no_copy && !after.lost;
+    if (is_only_in_vault && !after.problem.any())
+      after.problem = {errc::not_found, "Only a vault has the content. Attach it, so that the node can place the "
+                                        "content again, or run `weir restore`."};
     if (auto why = after.lost ? datasets::loss_by_source(state, after.id, p.cid) : problem{}; why.any())
       after.problem = std::move(why);
     after.at_risk =
-        s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; });
+        is_only_in_vault
+        || (s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; }));
     bool other_health = after.lost != before.sample.lost || after.at_risk != before.sample.at_risk;
     bool moved = after.state != before.sample.state;
     bool other_problem = after.problem.message != before.sample.problem.message;

@@ -54,6 +54,7 @@ struct request_upload {
   cid piece;
   transfer_demand demand;
   std::weak_ptr<const std::atomic<std::uint64_t>> sent; ///< the bytes that the upload has sent
+  bool is_for_vault = false;                            ///< then `uuid` is of no deal
 };
 
 struct end_transfer {

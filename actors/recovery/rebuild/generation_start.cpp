@@ -3,8 +3,10 @@
 #include "actors/model/catalog/catalog_state.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/ffs/options.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/ipfs/tables.hpp"
 #include "actors/model/queue/job_records.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "storage/records/facts.hpp"
@@ -69,6 +71,12 @@ result<catalog_state> continue_history(const step_context& c, bool is_overridden
   reached.through = c.history.through;
   reached.changed = c.history.changed;
   auto next = next_generation(before, reached, make_uuid());
+  // Name lists lack renames, deletions and runs. So a vault whose catalog is newer than the replayed one must not count
+  // as an ancestor's, and the first fork point of the lineage says where that ended.
+  const auto& replayed = c.found.newest;
+  const auto fork = std::ranges::find(next.forks, replayed.lineage, &fork_point::lineage);
+  if (fork != next.forks.end() && replayed.through < fork->through && vaults::has_vaults(*c.writer.state()))
+    next.forks.insert(fork, {replayed.lineage, replayed.through});
   next.recovered_at = revision{c.writer.state()->at().value + 1}; // the transaction that stores it
   if (is_overridden)
     next.changed = {c.chain.head, c.chain.time, next.lineage, next.recovered_at};
@@ -109,7 +117,7 @@ status start_generation(const step_context& c, bool is_overridden) {
   c.writer.batch()
       .put(settings)
       .put(next)
-      .put(cluster::payment_pause{"recovery", c.chain.time})
+      .put(cluster::payment_pause{c.found.is_read_only ? recovery_without_chain : "recovery", c.chain.time})
       .say(event_kind::payments_paused, "cluster", {}, {records::fact("reason", "recovery")})
       .say(event_kind::node_recovered, "node", {}, {records::fact("generation", c.found.generation)});
   return c.writer.commit();

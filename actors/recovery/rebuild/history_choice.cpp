@@ -1,6 +1,7 @@
 #include "actors/recovery/rebuild/history_choice.hpp"
 
 #include "messages/types/times.hpp"
+#include "storage/pieces/piece_cid.hpp"
 
 #include <algorithm>
 
@@ -21,17 +22,19 @@ std::string fork_warning(const catalog_history& other) {
 
 std::vector<found_part> history_choice::readable_parts(remote_pieces& pieces) const {
   std::vector<found_part> parts;
-  for (const auto& [id, p] : pieces.all())
-    if (p.part.exists() && !excluded_.contains(p.part.lineage))
-      parts.push_back({id, p.part, p.has_current_key, p.deals.front().id});
+  for (const auto* p : pieces.carriers())
+    if (!excluded_.contains(p->part.lineage))
+      parts.push_back({p->id, p->part, p->has_current_key, p->deals.front().id});
   return parts;
 }
 
 status history_choice::update(remote_pieces& pieces) {
   std::vector<found_list> lists;
-  for (auto& [id, p] : pieces.all()) {
+  for (const auto& [id, p] : pieces.all())
     if (p.list && p.list->has_current_key && !excluded_.contains(p.list->lineage))
       lists.push_back({p.list->generation, p.list->lineage, p.list->at, p.list->time, p.list->added_at, p.list->added});
+  for (auto* carrier : pieces.carriers()) {
+    auto& p = *carrier;
     if (p.part.generation <= 1 || !p.has_current_key || forks_.contains(p.part.lineage))
       continue;
     if (const auto header = pieces.read_header(p))
@@ -96,7 +99,7 @@ status history_choice::describe(const records::reader& state, report& found) con
     auto& has_other_changes = found.histories[i].has_other_changes;
     // An earlier recovery may have missed the last part of an ancestor. It then has no record of that part.
     if (found.missing_parts.empty() && !h.parts.empty() && h.generation < found.newest.generation
-        && chosen_.includes(h.lineage, h.through)) {
+        && chosen_.includes(h.lineage, h.through) && is_piece_cid_v1(h.parts.back().piece)) {
       WEIR_TRY(const auto record, state.find<piece>(h.parts.back().piece));
       has_other_changes = has_other_changes || !record || !record->value.catalog.exists();
     }

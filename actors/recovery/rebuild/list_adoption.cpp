@@ -259,7 +259,7 @@ private:
 result<catalog_coverage> read_coverage(const step_context& c, std::span<const cid> applied) {
   std::vector<catalog_part> parts;
   for (const auto& id : applied)
-    parts.push_back(c.pieces.all().at(id).part);
+    parts.push_back(c.pieces.carrier(id).part);
   catalog_coverage coverage{std::move(parts)};
   std::set<std::string> later_runs;
   for (auto i = coverage.exact_parts(); i < applied.size(); ++i) {
@@ -270,7 +270,7 @@ result<catalog_coverage> read_coverage(const step_context& c, std::span<const ci
       coverage.add_row(i, row);
       return status{};
     };
-    WEIR_CHECK(c.pieces.read(c.pieces.all().at(applied[i]), visitor));
+    WEIR_CHECK(c.pieces.read(c.pieces.carrier(applied[i]), visitor));
   }
   // A missing part may have had changes that the totals of a later run do not show.
   WEIR_CHECK(c.writer.change_each<sync_run>([&later_runs](sync_run& run) {

@@ -52,7 +52,7 @@ result<std::unique_ptr<records::record_store>> replay_parts(const sources& from,
   };
   for (std::size_t i = 0; i < order.size(); ++i) {
     from.progress("Applying part " + std::to_string(i + 1) + " of " + std::to_string(order.size()) + " of the catalog");
-    WEIR_CHECK(pieces.read(pieces.all().at(order[i]), visitor));
+    WEIR_CHECK(pieces.read(pieces.carrier(order[i]), visitor));
     WEIR_CHECK(writer.commit());
     crash_point("recover.part_applied");
   }

@@ -157,7 +157,8 @@ private:
 
 /// Whether the catalog has the piece as removed from all providers, so that its warm copies were made afterwards.
 result<bool> was_stored_again(const records::reader& state, const piece& known, const remote_piece& remote) {
-  if (known.state != piece_state::retired || known.catalog.exists() || !remote.has_only_warm_copies())
+  if (known.state != piece_state::retired || known.catalog.exists() || !remote.has_only_warm_copies()
+      || remote.is_only_in_vaults())
     return false;
   WEIR_TRY(const auto deals, deals_of_piece(state, known.cid));
   return std::ranges::none_of(deals, [](const deal& d) { return d.is_warm() && (is_good(d.state) || d.warm.rented); });

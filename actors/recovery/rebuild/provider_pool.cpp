@@ -2,6 +2,7 @@
 
 #include "actors/model/deals/provider_rules.hpp"
 #include "actors/model/providers/endpoint.hpp"
+#include "actors/model/vaults/vault_sources.hpp"
 #include "actors/model/warm/account_rules.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -35,6 +36,7 @@ std::vector<address> provider_pool::ranked(std::span<const chain_deal> deals) co
     for (const auto& d : deals)
       if ((d.sector_start != no_epoch) == active && std::ranges::find(ids, d.provider) == ids.end())
         ids.push_back(d.provider);
+  std::ranges::stable_partition(ids, vaults::is_vault_address);
   std::ranges::stable_partition(ids, [this](const address& id) { return !is_suspect(id); });
   std::ranges::stable_partition(ids, [this](const address& id) { return !is_down(id); });
   return ids;
@@ -49,7 +51,7 @@ std::vector<provider_endpoint> provider_pool::endpoints(std::span<const chain_de
 
 error provider_pool::blame(const address& id, error why) {
   suspect(id);
-  return fail(errc::unreachable, filecoin::to_text(id) + ": " + std::move(why.message));
+  return fail(errc::unreachable, vaults::source_name(id) + ": " + std::move(why.message));
 }
 
 } // namespace weir::recovery

@@ -15,6 +15,7 @@ public:
   status add(const address& id);
   /// Adds the provider of a warm copy. It knows the piece by its CID of version 2, and lacks the trailing zeros.
   void add_warm(const cid& piece_id, const listed_copy& copy);
+  void add_vault(const address& source) { providers_[source].endpoint = {source, {}}; }
   const miner_info& entry_of(const address& id) const { return providers_.at(id).entry; }
 
   /// The providers of the deals, each once, with those that have failed last. All must have been added.

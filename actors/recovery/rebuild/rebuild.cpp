@@ -10,6 +10,7 @@
 #include "storage/ethereum/account.hpp"
 #include "storage/ethereum/text.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/pieces/piece_cid.hpp"
 #include "storage/records/usage_recount.hpp"
 
 #include <algorithm>
@@ -32,13 +33,15 @@ public:
         history_{options} {}
 
   result<rebuilt_node> run(const filecoin::key_line& line, const eth_address& warm_payer) {
-    from_.progress("Listing the warm copies");
+    if (from_.has_chain)
+      from_.progress("Listing the warm copies");
     WEIR_CHECK(search_.add_warm_payer(warm_payer));
     for (const auto& url : options_.provider_urls)
       WEIR_CHECK(search_.add_provider_url(url));
     node_choice node{search_, from_.head, options_.node_tag};
     WEIR_CHECK(node.apply_wanted());
-    WEIR_CHECK(find_first_deals(line, warm_payer));
+    if (from_.has_chain)
+      WEIR_CHECK(find_first_deals(line, warm_payer));
     // The catalog names further addresses, deals and keys, and those can lead to a newer part.
     for (bool again = true; again;) {
       WEIR_CHECK(pieces_.probe(search_));
@@ -56,7 +59,7 @@ public:
     WEIR_CHECK(check_findings(warm_payer));
     node.warn(found_);
     WEIR_CHECK(warn_of_gaps());
-    from_.progress("Adopting the deals");
+    from_.progress(from_.has_chain ? "Adopting the deals" : "Adopting the pieces");
     batch_writer writer{*store_, from_.time};
     const step_context c{from_,      search_,          pieces_, writer, found_, options_.renew_unknown,
                          node.tag(), history_.chosen()};
@@ -67,6 +70,7 @@ public:
     WEIR_CHECK(reverse_uncounted_deletions(c));
     WEIR_CHECK(settle_stretches(c));
     WEIR_CHECK(settle_contents(c));
+    WEIR_CHECK(settle_vaults(c, options_.is_quick));
     WEIR_CHECK(settle_deals(c));
     WEIR_CHECK(settle_indexes(c));
     WEIR_CHECK(check_files(c, folder_));
@@ -76,7 +80,8 @@ public:
     WEIR_CHECK(start_generation(c, history_.is_overridden()));
     warn_of_unreadable_pieces();
     WEIR_TRY(found_.of_operator, credentials::list_operator_credentials(*store_->snapshot(), from_.time));
-    WEIR_CHECK(read_events_after(*store_, std::max(epoch{0}, from_.head - max_explorer_lag)));
+    if (from_.has_chain)
+      WEIR_CHECK(read_events_after(*store_, std::max(epoch{0}, from_.head - max_explorer_lag)));
     store_.reset();
     WEIR_CHECK(records::mark_usage_stale(folder_ / "records")); // rows came in any order
     found_.fetched_bytes = pieces_.providers().fetched_bytes();
@@ -115,7 +120,7 @@ private:
       WEIR_TRY(const auto client, from_.account_key(named->second.client));
       WEIR_CHECK(search_.add_client(client));
     }
-    if (search_.clients().empty() && search_.warm_sets().empty()) {
+    if (search_.clients().empty() && search_.warm_sets().empty() && from_.vaults.empty()) {
       WEIR_CHECK(check_no_warm_account(warm_payer));
       return fail(errc::not_found, "No address of these seed words exists on the chain '" + from_.network
                                        + "'. Check the words and --chain. If an imported address paid for the deals, "
@@ -135,7 +140,9 @@ private:
     found_.newest = {};
     if (const auto& newest = history_.chosen().start) {
       const auto start = *newest;
-      WEIR_TRY(const auto header, pieces_.read_header(pieces_.all().at(start.piece)));
+      WEIR_TRY(const auto header, pieces_.read_header(pieces_.carrier(start.piece)));
+      found_.network = header.network;
+      found_.is_read_only = !from_.has_chain && !header.network.empty();
       for (const auto& earlier : header.earlier)
         for (const auto id : earlier.deals)
           WEIR_CHECK(search_.add_deal(id));
@@ -203,7 +210,9 @@ private:
 
   status check_findings(const eth_address& warm_payer) {
     const auto& all = pieces_.all();
-    if (all.empty()) {
+    if (all.empty() && !from_.vaults.empty() && !found_.newest.exists())
+      return fail(errc::not_found, "The vault has neither a piece nor a readable catalog.");
+    if (all.empty() && from_.vaults.empty()) {
       WEIR_CHECK(check_no_warm_account(warm_payer));
       return fail(errc::not_found, "The addresses of these seed words have no live deal on the chain '" + from_.network
                                        + "'. To restore only their funds, start a node and run `weir wallet restore`.");
@@ -231,6 +240,8 @@ private:
     found_.parts = plan_.pieces.size();
     for (const auto& missing : plan_.missing) {
       found_.missing_parts.push_back(missing.piece);
+      if (!is_piece_cid_v1(missing.piece)) // `settle_vaults` names the file
+        continue;
       found_.warn("missing-part",
                   "The part of the catalog in piece " + missing.piece.text() + " cannot be read. It has "
                       + (missing.part.is_base() || missing.part.segment > 0 ? "the records" : "the changes") + " up to "
@@ -304,6 +315,13 @@ result<rebuilt_node> rebuild(const std::string& words, const sources& from, cons
   const auto payer = ethereum::address_of(payer_key);
   std::set<std::pair<std::uint64_t, std::uint64_t>> listed; // the sets and ids of the last listing
   auto watched = from;
+  for (std::size_t i = 0; i < watched.vaults.size(); ++i) {
+    from.progress("Reading the vault " + watched.vaults[i].place);
+    WEIR_TRY(const auto keys, keys_from_words(words));
+    WEIR_CHECK(list_vault(watched.vaults[i], i, keys, options.at));
+  }
+  if (!watched.vaults.empty())
+    watched.providers = link_with_vaults(from.providers, watched.vaults);
   watched.list_warm_sets = [&](const eth_address& of) {
     auto sets = from.list_warm_sets(of);
     listed.clear();

@@ -17,6 +17,8 @@ struct rebuild_options {
   /// Returns the id of the history to take, if two have changes of their own. Without it the report warns.
   std::function<result<std::string>(const std::vector<history_summary>&)> ask_history{};
   std::vector<std::string> provider_urls{}; ///< of warm providers, in place of those in the registry
+  unix_ms at{};                             ///< takes the vaults' catalogs of this time; 0 for the newest
+  bool is_quick = false;                    ///< does not read the pieces in a vault's folder whole
 };
 
 struct rebuilt_node {

@@ -69,6 +69,44 @@ bool remote_pieces::set_keys(std::vector<seed_keys> keys) {
   return true;
 }
 
+status remote_pieces::check_network(const part_header& header) const {
+  if (from_.has_chain && !header.network.empty() && header.network != from_.network)
+    return fail(errc::wrong_network, "The catalog belongs to another network than the chain node.", from_.network,
+                header.network);
+  return {};
+}
+
+status remote_pieces::add_vault(const found_vault& vault) {
+  chain_deal stand_in;
+  stand_in.provider = vault.source;
+  stand_in.start = stand_in.sector_start = from_.head;
+  providers_.add_vault(vault.source);
+  for (const auto& [id, file] : vault.pieces)
+    pieces_.try_emplace(id, remote_piece{id, file.padded_size}).first->second.deals.push_back(stand_in);
+  for (const auto& part : vault.chain) {
+    if (!part.header)
+      continue;
+    WEIR_CHECK(check_network(*part.header));
+    remote_piece made{vault.id_of(part.file), 0, {stand_in}};
+    made.part = part.header->part;
+    made.has_current_key = true;
+    made.vault = &vault;
+    made.vault_part = &part;
+    vault_parts_.try_emplace(made.id, made);
+  }
+  return {};
+}
+
+std::vector<remote_piece*> remote_pieces::carriers() {
+  std::vector<remote_piece*> found;
+  for (auto* each : {&pieces_, &vault_parts_})
+    for (auto& [id, p] : *each)
+      if (p.part.exists()
+          && (p.vault != nullptr || !p.is_only_in_vaults() || is_covered_by_vaults(p.part, from_.vaults)))
+        found.push_back(&p);
+  return found;
+}
+
 status remote_pieces::probe(const deal_search& search) {
   for (auto& [id, p] : pieces_)
     p.deals.clear();
@@ -86,6 +124,8 @@ status remote_pieces::probe(const deal_search& search) {
       providers_.add_warm(id, copy);
       p.deals.push_back(stand_in_for(id, copy, from_.head));
     }
+  for (const auto& vault : from_.vaults)
+    WEIR_CHECK(add_vault(vault));
   std::erase_if(pieces_, [](const auto& entry) { return entry.second.deals.empty(); }); // in the sets of another node
   std::vector<remote_piece*> unread;
   for (auto& [id, p] : pieces_) {
@@ -180,9 +220,7 @@ status remote_pieces::probe_piece(remote_piece& p) {
   const auto header = read_header(p);
   if (!header)
     return header.error().code == errc::unreachable ? status{} : header.error();
-  if (!header->network.empty() && header->network != from_.network)
-    return fail(errc::wrong_network, "The catalog belongs to another network than the chain node.", from_.network,
-                header->network);
+  WEIR_CHECK(check_network(*header));
   p.part = header->part;
   p.part.size = entry->size;
   return {};
@@ -303,6 +341,8 @@ status remote_pieces::read_with(const remote_piece& p, std::span<const seed_keys
   std::vector<age::identity> identities;
   for (const auto& each : keys)
     identities.push_back(each.catalog);
+  if (p.vault != nullptr)
+    return vaults::read_vault_part(*p.vault->store, p.vault_part->file, identities, visitor);
   WEIR_TRY(const auto plain, open_plain(p));
   const auto produce = [&](const byte_sink& out) {
     return encrypted::read_attachment(plain, *find_attachment_of(p, encrypted::attachment_kind::catalog), out);
@@ -324,6 +364,8 @@ status remote_pieces::read(remote_piece& p, const part_visitor& visitor) {
 }
 
 result<part_header> remote_pieces::read_header(remote_piece& p) {
+  if (p.vault != nullptr)
+    return p.vault_part->header.value();
   std::optional<part_header> found;
   part_visitor visitor;
   visitor.header = [&found](const part_header& header) -> status {

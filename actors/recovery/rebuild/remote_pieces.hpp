@@ -4,6 +4,7 @@
 // catalog only if it opens with the catalog's own key.
 #include "actors/model/catalog/part_format.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
+#include "actors/model/vaults/vault_sources.hpp"
 #include "actors/recovery/rebuild/deal_search.hpp"
 #include "actors/recovery/rebuild/provider_pool.hpp"
 #include "storage/encrypted/attachments.hpp"
@@ -29,7 +30,8 @@ struct piece_list : encrypted::name_list_header {
 struct remote_piece {
   cid id;
   std::uint64_t padded_size = 0;
-  std::vector<chain_deal> deals{}; ///< live, in the order of their ids; then the warm copies, which have the id 0
+  std::vector<chain_deal>
+      deals{}; ///< live, in the order of their ids; then warm copies and vaults, which have the id 0
   piece_kind kind = piece_kind::unreadable;
   cid root{};            ///< the label; empty if that is no CID
   std::string problem{}; ///< the last failure to read the piece or its part
@@ -51,6 +53,12 @@ struct remote_piece {
 
   std::size_t tried_deals = 0, tried_keys = 0;
 
+  bool is_damaged = false; ///< only vaults have it, and none intact
+  // Of a part in a vault, which stands for a piece that has nothing else.
+  const found_vault* vault = nullptr;
+  const vaults::vault_part* vault_part = nullptr;
+
+  bool is_only_in_vaults() const { return vaults::is_vault_address(deals.front().provider); }
   bool has_only_warm_copies() const { return deals.front().id == deal_id{}; }
   std::uint64_t plain_size() const { return frames ? frames->plain_size() : envelope.plain_size; }
   std::uint64_t unpadded_size() const { return padded_size / 128 * 127; }
@@ -86,9 +94,14 @@ public:
                   const std::function<status(remote_piece&)>& work, std::size_t max_threads = 32);
 
   std::map<cid, remote_piece>& all() { return pieces_; }
+  /// Those with a part that a recovery may start from, including the parts of vaults.
+  std::vector<remote_piece*> carriers();
+  remote_piece& carrier(const cid& id) { return (vault_parts_.contains(id) ? vault_parts_ : pieces_).at(id); }
   provider_pool& providers() { return providers_; }
 
 private:
+  status add_vault(const found_vault& vault);
+  status check_network(const part_header& header) const;
   status probe_piece(remote_piece& p);
   result<encrypted::attachment_directory> find_directory(remote_piece& p);
   std::vector<retrieved_range> read_all_fronts(remote_piece& p);
@@ -100,7 +113,7 @@ private:
   const sources& from_;
   provider_pool providers_;
   std::vector<seed_keys> keys_;
-  std::map<cid, remote_piece> pieces_;
+  std::map<cid, remote_piece> pieces_, vault_parts_;
 };
 
 } // namespace weir::recovery

@@ -78,6 +78,8 @@ struct report {
   std::vector<lost_content> unreadable;      ///< have active copies, which no provider returns
   bool has_read_failures = false;            ///< data or a part of the catalog that had active copies cannot be read
   std::map<std::string, std::string> limits; ///< the lost node's, by the name of the setting
+  std::string network;                       ///< that the catalog names; empty for a node that had none
+  bool is_read_only = false;                 ///< it names one, and the recovery had no chain
 
   void warn(std::string code, std::string message) { warnings.push_back({std::move(code), std::move(message)}); }
 };

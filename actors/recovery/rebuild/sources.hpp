@@ -1,5 +1,7 @@
 #pragma once
-// What a recovery reads from outside: the chain and the providers. Every function blocks, and has done its own retries.
+// What a recovery reads from outside: the chain, the providers and vaults. Every function blocks, and has done its own
+// retries.
+#include "actors/recovery/rebuild/vault_listing.hpp"
 #include "actors/store/piece_reader/provider_link.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/types/warm.hpp"
@@ -35,6 +37,9 @@ struct sources {
   std::function<result<warm::account>(const eth_address& payer)> get_warm_account{};
   /// Asks the warm provider at this URL.
   std::function<result<bool>(const std::string& url, std::uint64_t set)> has_warm_set{};
+
+  std::vector<found_vault> vaults{};
+  bool has_chain = true; ///< without one, `network` is empty, and the functions find nothing
 };
 
 } // namespace weir::recovery

@@ -21,7 +21,7 @@ struct step_context {
   std::string node_tag{};    ///< of the node's own warm sets; empty if it is unknown
   catalog_history history{}; ///< the chosen one
 
-  /// A provider has the piece under a live deal.
+  /// A vault has the piece, or a provider under a live deal.
   bool is_stored(const cid& piece_id) const { return pieces.all().contains(piece_id); }
   /// These are all parts of a content, and providers have each.
   bool is_stored(const std::vector<placement>& parts) const {
@@ -45,6 +45,8 @@ status reverse_uncounted_deletions(const step_context& c);
 status settle_stretches(const step_context& c);
 /// Marks everything as offloaded, takes what had no deal out of its bucket, and lists it as lost.
 status settle_contents(const step_context& c);
+/// Records which pieces the vaults have, and names the damaged files. Unless `is_quick`, it reads a folder's whole.
+status settle_vaults(const step_context& c, bool is_quick);
 /// Brings the catalog's deals up to date, adds those that only the chain has, and derives the states of the contents.
 status settle_deals(const step_context& c);
 /// Gives a data set whose newest index had no deal the newest earlier one that providers have.

@@ -99,7 +99,9 @@ public:
     if (!c_.is_stored(p.cid))
       return check_absent_piece(p);
     const auto& remote = c_.pieces.all().at(p.cid);
-    if (const auto end = last_copy_end(remote); c_.found.kept_until == no_epoch || end < c_.found.kept_until)
+    if (remote.is_only_in_vaults())
+      ++vault_pieces_;
+    else if (const auto end = last_copy_end(remote); c_.found.kept_until == no_epoch || end < c_.found.kept_until)
       c_.found.kept_until = end;
     if (has_active_copy(remote))
       samples_.emplace(p.cid, *sample);
@@ -127,9 +129,13 @@ public:
     for (const auto& id : unreadable_)
       WEIR_CHECK(list_unreadable_contents(id));
     if (found.unreadable_count > 0)
-      found.warn("unreadable-data",
-                 "Contents with active copies that no provider returns: " + std::to_string(found.unreadable_count)
-                     + ". Keep any other copy that you have of them.");
+      found.warn("unreadable-data", (c_.chain.has_chain ? "Contents with active copies that no provider returns: "
+                                                        : "Contents in damaged pieces: ")
+                                        + std::to_string(found.unreadable_count)
+                                        + ". Keep any other copy that you have of them.");
+    if (vault_pieces_ > 0 && c_.chain.has_chain)
+      found.warn("only-in-vault", "Pieces that only a vault has: " + std::to_string(vault_pieces_)
+                                      + ". Keep it attached. After `weir resume`, the node places them again.");
     if (ended_pieces_ > 0)
       found.warn("ended-copies", "Pieces whose copies have all ended: " + std::to_string(ended_pieces_)
                                      + ". Their contents are listed as lost.");
@@ -140,8 +146,9 @@ public:
     const auto should_be_readable = [this](const cid& id) {
       return c_.is_stored(id) && has_active_copy(c_.pieces.all().at(id));
     };
-    found.has_read_failures =
-        found.unreadable_count > 0 || ended_pieces_ > 0 || std::ranges::any_of(found.missing_parts, should_be_readable);
+    const auto is_vault_damage = [](const warning& w) { return w.code.starts_with("damaged-"); };
+    found.has_read_failures = std::ranges::any_of(found.warnings, is_vault_damage) || found.unreadable_count > 0
+                              || ended_pieces_ > 0 || std::ranges::any_of(found.missing_parts, should_be_readable);
     if (rent_ends_ == no_epoch && !c_.search.warm_copies().empty())
       found.kept_until = no_epoch;
     if (found.kept_until == no_epoch)
@@ -215,6 +222,8 @@ private:
 
   /// The search has read and verified both ends of an encrypted piece, but nothing of a plain one.
   bool is_readable(const remote_piece& p, const placement& sample) const {
+    if (p.is_damaged)
+      return false;
     if (p.kind != piece_kind::plain)
       return p.kind == piece_kind::encrypted && (p.problem.empty() || !p.directory.entries.empty());
     auto& providers = c_.pieces.providers();
@@ -258,7 +267,7 @@ private:
   epoch rent_ends_ = no_epoch;
   std::map<cid, placement> samples_; ///< of the pieces to read
   std::set<cid> unreadable_;
-  std::uint64_t ended_pieces_ = 0, removed_pieces_ = 0;
+  std::uint64_t ended_pieces_ = 0, removed_pieces_ = 0, vault_pieces_ = 0;
 };
 
 } // namespace

@@ -6,6 +6,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/grade/copy_grade.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "messages/types/times.hpp"
 #include "storage/records/content_groups.hpp"
@@ -121,7 +122,9 @@ result<bool> can_be_read(const records::reader& state, const content& c, const s
   if (c.local)
     return true;
   const auto is_served = [&](const placement& at) {
-    return unreadable.contains(at.piece) ? result<bool>{false} : has_serving_provider(state, at.piece);
+    if (unreadable.contains(at.piece))
+      return result<bool>{false};
+    return vaults::is_intact_in_vault(state, at.piece) ? result<bool>{true} : has_serving_provider(state, at.piece);
   };
   WEIR_TRY(const auto places, places_of(state, c.id));
   bool has_all = !places.parts.empty();

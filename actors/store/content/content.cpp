@@ -5,6 +5,7 @@
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/store/checks/requests.hpp"
 #include "actors/store/content/changes.hpp"
 #include "actors/store/content/locked_copies.hpp"
@@ -174,7 +175,7 @@ struct content_actor_state {
   }
 
   caf::result<content> restore(const restore_content& wanted) {
-    if (!can_fetch)
+    if (!can_fetch && !vaults::has_vaults(*d.look()))
       return to_caf(fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL."));
     (void)note_borrowed(d.records(), wanted.id, false); // it is wanted here
     auto promise = self->make_response_promise<content>();

@@ -3,6 +3,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/model/gate/early_release.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/store/checks/requests.hpp"
 #include "actors/store/content/local_copy_changes.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
@@ -223,7 +224,7 @@ private:
 
   task<nothing> restore(const caller& who, const change_local_copies& request, unit& work,
                         local_copy_outcome& outcome) {
-    if (!can_fetch_)
+    if (!can_fetch_ && !vaults::has_vaults(*newest()))
       co_return fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL.");
     if (work.piece.empty()) {
       WEIR_AWAIT(const auto restored, ask(restore_local_content{{{}, work.ids.front()}}));

@@ -147,15 +147,15 @@ task<nothing> block_repairer::rewrite(cid block, bytes intact) {
   co_return nothing{};
 }
 
-/// If the block was rescued and no provider has the piece, its contents are readable, and it waits until it needs
-/// deals.
+/// If the block was rescued and no provider or vault has the piece, its contents are readable, and it waits until it
+/// needs deals.
 bool block_repairer::restore_pieces(const std::vector<block_review::place>& damaged, bool is_rescued) {
   const auto state = parts_.newest();
   bool has_begun = false;
   for (const auto& place : damaged) {
     const auto id = piece_named(place.file);
     if (!id || !state->get<piece>(*id).value_or({}).value.local
-        || (is_rescued && sources_of(*state, *id).value_or({}).empty()))
+        || (is_rescued && pieces_.traffic().sources(*id).empty()))
       continue;
     if (parts_.shelf->known_good(*id) == true)
       parts_.shelf->note_good(*id, std::nullopt);

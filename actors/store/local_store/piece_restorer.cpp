@@ -4,6 +4,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/store/holdings/pieces/block_index.hpp"
 #include "actors/store/local_store/frame_repair.hpp"
 #include "actors/store/member_copies/member_reads.hpp"
@@ -12,6 +13,7 @@
 #include "messages/support/log.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/records/content_groups.hpp"
+#include "storage/support/file.hpp"
 
 namespace weir::local_store {
 
@@ -53,7 +55,7 @@ bool is_own_failure(const error& e, const piece& p) {
 
 provider_traffic& piece_restorer::traffic() {
   if (!traffic_)
-    traffic_ = provider_traffic::of_actor(parts_.owner.self(), parts_.env(), parts_.fetcher);
+    traffic_ = provider_traffic::with_vaults(parts_.owner.self(), parts_.env(), parts_.fetcher);
   return *traffic_;
 }
 
@@ -80,6 +82,7 @@ task<nothing> piece_restorer::run(cid id) {
   WEIR_CO_TRY(auto providers, sources_of(*parts_.newest(), id));
   auto members = other_holders_of(parts_.env(), id);
   const bool is_lost = !parts_.shelf->has_whole(x.what);
+  WEIR_CO_TRY(const bool is_in_vault, vaults::is_in_vault(*parts_.newest(), id));
   bool is_here = false;
   if (is_lost) {
     WEIR_AWAIT_RESULT(const auto recorded, parts_.commit_all([this, id](const records::reader& state, bool& more) {
@@ -89,10 +92,10 @@ task<nothing> piece_restorer::run(cid id) {
   } else {
     WEIR_AWAIT(is_here, verify_local_file(x));
   }
-  if (!is_here && !is_lost && x.what.is_compressed() && !providers.empty()) {
+  if (!is_here && !is_lost && x.what.is_compressed() && (is_in_vault || !providers.empty())) {
     WEIR_AWAIT(is_here, repair_local_file(x));
   }
-  if (!is_here && !(members.empty() && providers.empty())) {
+  if (!is_here && (is_in_vault || !members.empty() || !providers.empty())) {
     WEIR_AWAIT_CHECK(queue_.acquire(x.what));
     WEIR_CO_TRY(providers, sources_of(*parts_.newest(), id)); // the wait can take days
     members = other_holders_of(parts_.env(), id);
@@ -100,7 +103,7 @@ task<nothing> piece_restorer::run(cid id) {
   for (auto member = members.begin(); !is_here && member != members.end(); ++member) {
     WEIR_AWAIT(is_here, copy_from_member(x, *member));
   }
-  if (!is_here && !providers.empty()) {
+  if (!is_here && (is_in_vault || !providers.empty())) {
     WEIR_AWAIT(is_here, download(x));
   }
   if (!is_here && is_lost && !providers.empty()) {

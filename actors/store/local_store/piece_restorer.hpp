@@ -1,8 +1,8 @@
 #pragma once
 // Makes a piece's file present and intact. It takes the first of these that verifies: the local file, that file with
-// its damaged frames from providers if it is compressed, a member's file, a provider's download, a data set's source.
-// A damaged file is replaced only by a verified one. A partial download is resumed after a restart, and the records
-// change last.
+// its damaged frames from providers if it is compressed, a member's file, a vault's or a provider's, a data set's
+// source. A damaged file is replaced only by a verified one. A partial download is resumed after a restart, and the
+// records change last.
 #include "actors/store/local_store/fetch_queue.hpp"
 #include "actors/store/local_store/losses.hpp"
 #include "actors/store/local_store/piece_verifier.hpp"

@@ -1,5 +1,6 @@
 #include "actors/store/piece_reader/decrypting_fetcher.hpp"
 
+#include "actors/model/vaults/vault_sources.hpp"
 #include "actors/store/holdings/pieces/piece_keys.hpp"
 #include "actors/store/piece_reader/range_decryption.hpp"
 #include "actors/support/prepare.hpp"
@@ -27,12 +28,15 @@ error as_decompression_error(const error& e, const piece& p) {
 }
 
 /// The root is compared before the header is opened, so only a wrong key of this node is errc::forbidden.
-error as_decryption_error(const error& e, const piece& p) {
+error as_decryption_error(const error& e, const piece& p, const address& from) {
   if (e.code == errc::forbidden)
     return fail(errc::precondition, "The node's key does not open the encrypted piece.", p.cid.text());
   if (e.code != errc::corrupt && e.code != errc::unsupported && e.code != errc::malformed && e.code != errc::too_large)
     return e;
-  return fail(errc::corrupt, "The data that the provider returned is not the encrypted piece. " + e.message,
+  return fail(errc::corrupt,
+              (vaults::is_vault_address(from) ? "Its file of piece " + p.cid.text() + " is damaged. "
+                                              : "The data that the provider returned is not the encrypted piece. ")
+                  + e.message,
               p.cid.text());
 }
 
@@ -49,10 +53,11 @@ struct decrypting_fetcher_state {
     return known != nullptr ? std::optional{*known} : std::nullopt;
   }
 
-  result<encrypted::piece_reader> add_reader(const piece& p, const age::identity& key, bytes_view front) {
+  result<encrypted::piece_reader> add_reader(const piece& p, const age::identity& key, bytes_view front,
+                                             const address& from) {
     const auto opened = encrypted::piece_reader::open(front, {&key, 1}, p.root);
     if (!opened)
-      return as_decryption_error(opened.error(), p);
+      return as_decryption_error(opened.error(), p, from);
     return readers.put(p.cid, *opened);
   }
 
@@ -70,14 +75,14 @@ struct decrypting_fetcher_state {
       WEIR_AWAIT(const auto key, key_of(p));
       WEIR_AWAIT(const auto front,
                  fetch_extent(fetch, request, {0, span.offset == 0 ? span.size : layout.front_size()}));
-      WEIR_CO_TRY(reader, add_reader(p, key, *front));
+      WEIR_CO_TRY(reader, add_reader(p, key, *front, request.from.provider));
       if (span.offset == 0)
         with_front = front;
     }
     WEIR_AWAIT(const auto decrypt, fetch_encrypted(fetch, *reader, request, with_front));
     WEIR_AWAIT_RESULT(auto plain, d.pool->run(self, {pool_lane::file}, decrypt));
     if (!plain)
-      co_return as_decryption_error(plain.error(), p);
+      co_return as_decryption_error(plain.error(), p, request.from.provider);
     co_return plain;
   }
 

@@ -1,5 +1,6 @@
 #include "actors/store/piece_reader/piece_download.hpp"
 
+#include "actors/model/vaults/vault_sources.hpp"
 #include "actors/support/service/blocking_pool.hpp"
 #include "storage/age/payload.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -149,7 +150,7 @@ task<nothing> download_piece(provider_traffic& traffic, piece_download job) {
     const auto is_last = [&last](const auto& each) { return each.provider == last; };
     if (!pass || std::ranges::all_of(*pass, is_last)) {
       std::erase_if(untried, is_last);
-      problems += " " + (pass ? filecoin::to_text(last) + ": " + wrong_piece_error().message : pass.error().message);
+      problems += " " + (pass ? vaults::source_name(last) + ": " + wrong_piece_error().message : pass.error().message);
       if (pass)
         culprits.push_back(last);
     }

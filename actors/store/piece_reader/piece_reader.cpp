@@ -1,5 +1,6 @@
 #include "actors/store/piece_reader/piece_reader.hpp"
 
+#include "actors/model/vaults/vault_sources.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/block_io.hpp"
@@ -89,12 +90,18 @@ task<chunk> piece_reader::read_block(cid block, std::vector<block_place> places,
 std::optional<provider_endpoint> piece_reader::choose_provider(const piece_range& range,
                                                                const std::set<address>& excluded) {
   auto sources = range.providers.empty() ? traffic_.sources(range.piece) : range.providers;
-  std::erase_if(sources, [&](const provider_endpoint& at) { return excluded.contains(at.provider); });
+  const auto is_vault = [](const provider_endpoint& at) { return vaults::is_vault_address(at.provider); };
+  std::erase_if(sources, [&](const provider_endpoint& at) {
+    return excluded.contains(at.provider) || (only_providers_ && is_vault(at));
+  });
   if (sources.empty())
     return std::nullopt;
   const auto is_suspect = [this](const provider_endpoint& at) { return traffic_.is_suspect(at.provider); };
   if (!std::ranges::all_of(sources, is_suspect))
     std::erase_if(sources, is_suspect);
+  if (is_vault(sources.front())) // a vault shares its load with no other source
+    return sources.front();
+  std::erase_if(sources, is_vault);
   const auto state = [this](const provider_endpoint& at) {
     const auto found = providers_.find(at.provider);
     return found == providers_.end() ? provider_state{} : found->second;
@@ -145,6 +152,9 @@ void piece_reader::watch(const range_ptr& range, std::chrono::milliseconds perio
 
 bool piece_reader::hedge_if_slow(const range_ptr& range, const download_counts& gained,
                                  std::chrono::milliseconds period) {
+  const bool is_from_vault = std::ranges::any_of(range->running, vaults::is_vault_address); // it has no meter
+  if (is_from_vault && period < max_hedge_delay / 2) // a disk may have to spin up
+    return true;
   if (gained.was_held || range->running.empty() || (range->is_bulk && active_.front().lock() != range))
     return false;
   const auto link_rate = rate_of(gained.total, period);
@@ -227,10 +237,11 @@ void piece_reader::on_response(const range_ptr& range, const address& from, cons
   has_delivered_ = true;
   busy_time_ += elapsed;
   slowest_ = std::max(elapsed, slowest_ * 7 / 8);
-  known_rate_ = std::max(known_rate_, rate);
+  if (!vaults::is_vault_address(from))
+    known_rate_ = std::max(known_rate_, rate);
   end_range(traffic_, *range);
   for (const auto& other : range->attempts)
-    if (other.is_recorded)
+    if (other.is_recorded && !vaults::is_vault_address(from)) // a folder shows nothing about the link
       traffic_.confirm(other.provider, other.failure);
   if (traffic_.record && range->verify && range->records_success && recorded_successes_.insert(from).second)
     traffic_.record(from, range->piece, fail(errc::none), {});
@@ -276,7 +287,7 @@ void piece_reader::retry_or_fail(const range_ptr& range) {
   for (auto& failed : range->attempts) {
     if (range->owner) // a range that no provider returns is reported even after another one of its piece
       record_failure(*range, failed);
-    problems += " " + filecoin::to_text(failed.provider) + ": " + failed.failure.message;
+    problems += " " + vaults::source_name(failed.provider) + ": " + failed.failure.message;
   }
   finish(range, fail(errc::unreachable, problems.empty() ? "No provider has the piece." : problems.substr(1)));
 }

@@ -60,7 +60,9 @@ class piece_reader : public std::enable_shared_from_this<piece_reader> {
 public:
   using range_ptr = std::shared_ptr<planned_range>;
 
-  explicit piece_reader(provider_traffic& traffic) : traffic_{traffic} {}
+  /// With `only_providers` it asks no vault, because its reads are evidence about providers.
+  explicit piece_reader(provider_traffic& traffic, bool only_providers = false)
+      : traffic_{traffic}, only_providers_{only_providers} {}
 
   /// errc::unreachable if no provider returns the range; the message has the reason of each. Any other error is this
   /// node's own, such as errc::precondition for a missing key.
@@ -93,7 +95,7 @@ private:
   void finish(const range_ptr& range, const result<retrieved_range>& outcome);
   /// Judges the providers of an awaited range after each period, until it has arrived.
   void watch(const range_ptr& range, std::chrono::milliseconds period);
-  /// Returns whether it has asked another provider for the range.
+  /// Returns whether the next period is longer, as it is after asking another provider for the range.
   bool hedge_if_slow(const range_ptr& range, const download_counts& gained, std::chrono::milliseconds period);
   /// Requests a few bytes from another provider, to learn whether the link can carry more.
   void probe_link(const planned_range& range);
@@ -101,6 +103,7 @@ private:
   void replace_provider(const address& provider);
 
   provider_traffic& traffic_;
+  bool only_providers_;
   std::deque<range_ptr> queued_;
   std::vector<std::weak_ptr<planned_range>> active_; ///< oldest first; their requests own them
   std::map<address, provider_state> providers_;

@@ -1,6 +1,10 @@
 #include "actors/store/piece_reader/provider_traffic.hpp"
 
+#include "actors/model/vaults/vault_access.hpp"
+#include "actors/model/vaults/vault_sources.hpp"
 #include "actors/store/piece_reader/provider_sources.hpp"
+#include "actors/store/piece_reader/vault_fetcher.hpp"
+#include "actors/support/service/directory.hpp"
 
 #include <caf/actor_clock.hpp>
 
@@ -47,6 +51,23 @@ provider_traffic provider_traffic::of_actor(caf::scheduled_actor* self, const do
     d.commits.commit_or_report(self, "cannot count a retrieval", build);
   };
   made.confirm = std::bind_front(confirm_failure, self, d.commits);
+  return made;
+}
+
+provider_traffic provider_traffic::with_vaults(caf::scheduled_actor* self, const domain& d,
+                                               const fetcher_actor& fetcher) {
+  auto made = of_actor(self, d, fetcher);
+  made.sources = [d, providers = std::move(made.sources)](const cid& id) {
+    return vaults::add_vault_sources(*d.look(), id,
+                                     has_providers(d) ? providers(id) : std::vector<provider_endpoint>{});
+  };
+  made.record = [d, record = std::move(made.record)](const address& from, const cid& id, const error& e,
+                                                     const records::facts& details) {
+    if (!vaults::is_vault_address(from))
+      record(from, id, e, details);
+    else if (e.code != errc::none)
+      d.directory->notify(vaults::report_failed_read{vaults::vault_name_of(from), id});
+  };
   return made;
 }
 

@@ -25,6 +25,8 @@ struct provider_traffic {
 
   /// Takes the providers from the records, and commits the outcomes.
   static provider_traffic of_actor(caf::scheduled_actor* self, const domain& d, const fetcher_actor& fetcher);
+  /// The same, with the vaults among the sources. No read that the release gate relies on may use it.
+  static provider_traffic with_vaults(caf::scheduled_actor* self, const domain& d, const fetcher_actor& fetcher);
 
   /// A suspect provider is asked only after the others, for five minutes.
   void suspect(const address& provider) { suspect_until[provider] = now() + std::chrono::minutes{5}; }

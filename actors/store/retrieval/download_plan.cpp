@@ -142,7 +142,7 @@ bool download_plan::wait(const cid& id, std::function<void()> done) {
   if (at == items_.end() || context_.waiting.contains(this) || (!reader_ && items_.size() == 1))
     return false;
   if (!reader_)
-    reader_ = std::make_shared<piece_reader>(context_.traffic);
+    reader_ = std::make_shared<piece_reader>(context_.traffic, only_providers_);
   if (at->state == stage::announced) {
     if (at->follows != wanted_block::links::all)
       advance_to(at);

@@ -73,7 +73,7 @@ retriever_state::read_ptr retriever_state::make_read(const content& c, read_from
   auto r = std::make_shared<open_one>();
   r->what = c;
   r->from = from;
-  if (parts.fetcher && from != read_from::local)
+  if (has_sources() && from != read_from::local)
     r->plan = std::make_shared<download_plan>(plans, from == read_from::provider);
   r->source = std::make_unique<read_source>(r->cache, folders, *copies, from, r->plan.get());
   return r;

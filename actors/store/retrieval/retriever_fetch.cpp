@@ -1,4 +1,5 @@
 // How the retriever gets a block that is not here: from its plan, a member or the piece reader.
+#include "actors/model/vaults/vault_access.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 #include "actors/store/member_copies/member_reads.hpp"
 #include "actors/store/retrieval/retriever_state.hpp"
@@ -29,8 +30,12 @@ bool is_folder_node(const cid& id, bytes_view block) {
 
 } // namespace
 
+bool retriever_state::has_sources() const {
+  return parts.fetcher && (has_providers(d) || vaults::has_vaults(*d.look()));
+}
+
 bool retriever_state::may_fetch(const open_one& r) const {
-  return d.cluster || (parts.fetcher && (r.from != read_from::local || r.source->damaged()));
+  return d.cluster || (has_sources() && (r.from != read_from::local || r.source->damaged()));
 }
 
 void retriever_state::with_blocks(read_ptr r, attempt what, finish done) {
@@ -75,7 +80,7 @@ void retriever_state::fetch(read_ptr r, const cid& block, bool damaged, finish d
         r->plan->supply(block, *data, true);
       r->cache.put(block, *data);
       done({});
-    } else if (parts.fetcher && (r->from != read_from::local || damaged)) {
+    } else if (has_sources() && (r->from != read_from::local || damaged)) {
       fetch_from_providers(r, block, damaged, done);
     } else {
       done(data.error());
@@ -94,7 +99,7 @@ bool retriever_state::fetch_planned(const read_ptr& r, const cid& block, const f
 }
 
 plan_context retriever_state::make_plan_context() {
-  return {provider_traffic::of_actor(self, d, parts.fetcher),
+  return {provider_traffic::with_vaults(self, d, parts.fetcher),
           &d,
           [this](std::function<void()> work) { post(std::move(work)); },
           [this](const cid& id) { return parts.blocks->has(id); },
@@ -107,7 +112,7 @@ plan_context retriever_state::make_plan_context() {
 
 piece_reader& retriever_state::reader_of(open_one& r) {
   if (!r.reader)
-    r.reader = std::make_shared<piece_reader>(plans.traffic);
+    r.reader = std::make_shared<piece_reader>(plans.traffic, r.from == read_from::provider);
   return *r.reader;
 }
 

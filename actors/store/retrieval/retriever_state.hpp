@@ -114,6 +114,8 @@ struct retriever_state {
   void fetch(read_ptr r, const cid& block, bool damaged, finish done);
   /// Whether a block that the read lacks may be fetched. The copies of other members count as local ones.
   bool may_fetch(const open_one& r) const;
+  /// Whether the node has a network or a vault.
+  bool has_sources() const;
   /// Returns false if the read's plan does not bring the block.
   bool fetch_planned(const read_ptr& r, const cid& block, const finish& done);
   void fetch_from_providers(const read_ptr& r, const cid& block, bool damaged, const finish& done);

@@ -542,6 +542,26 @@ public:
   template <class Fill = no_parameters>
   auto queue_backup(Fill fill = {}) { return call(api().getQueue().backupRequest(), fill); }
 
+  /// List the vaults, and up to which runs they are complete.
+  template <class Fill = no_parameters>
+  auto vaults_list(Fill fill = {}) { return call(api().getVaults().listRequest(), fill); }
+
+  /// Keep every piece and the catalog in a folder or below an S3 prefix too.
+  template <class Fill = no_parameters>
+  auto vaults_add(Fill fill = {}) { return call(api().getVaults().addRequest(), fill); }
+
+  /// Pack the open buckets now, and bring the vault up to date. Each piece can cost a fee.
+  template <class Fill = no_parameters>
+  auto vaults_sync(Fill fill = {}) { return call(api().getVaults().syncRequest(), fill); }
+
+  /// Read all files of the vault, and write the damaged ones again.
+  template <class Fill = no_parameters>
+  auto vaults_check(Fill fill = {}) { return call(api().getVaults().checkRequest(), fill); }
+
+  /// Stop using a vault. Its files stay.
+  template <class Fill = no_parameters>
+  auto vaults_remove(Fill fill = {}) { return call(api().getVaults().removeRequest(), fill); }
+
   /// Show one node of a DAG with its links.
   template <class Fill = no_parameters>
   auto dag_node(Fill fill = {}) { return call(api().getDag().nodeRequest(), fill); }

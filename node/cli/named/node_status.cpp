@@ -6,6 +6,7 @@
 #include "node/cli/commands/data_reduction.hpp"
 #include "node/cli/commands/warm.hpp"
 #include "node/cli/named/run_headline.hpp"
+#include "node/cli/recovery/vault_commands.hpp"
 
 namespace weir::cli {
 
@@ -247,11 +248,14 @@ result<int> show_node_status(context& c) {
   const auto of_users = users_listed.value_or({});
   has_more = has_more || (*status)["userCollections"]["count"].u64().value_or(0) > of_users.size();
   if (c.json()) {
-    c.object(status_object(catalog.value_or(json::object()), *status, std::move(collections), of_users));
+    auto object = status_object(catalog.value_or(json::object()), *status, std::move(collections), of_users);
+    member_at(object, "vaults") = read_vaults(c);
+    c.object(object);
   } else {
     print_headlines(c, collections);
     print_facts(c, *status, collections);
     print_recovery_state(c, catalog.value_or({}), "recovery    ");
+    print_vaults(c, read_vaults(c), "vault       ");
     print_conditions(c, *status);
     print_collections(c, std::move(collections), of_users, has_more);
   }

@@ -11,6 +11,7 @@
 #include "node/cli/named/run_headline.hpp"
 #include "node/cli/named/safety_wait.hpp"
 #include "node/cli/named/snapshot_commands.hpp"
+#include "node/cli/recovery/vault_commands.hpp"
 
 namespace weir::cli {
 
@@ -116,6 +117,8 @@ int print_summary(context& c, const resolved_name& name) {
   if (!is_backup || !safety["expected"].boolean())
     print_names_state(c, s["names"]);
   print_recovery_state(c, catalog, "  recovery  ");
+  if (name.kind == "collection")
+    print_vaults(c, read_vaults(c), "  vault     ", name.name);
   if (name.kind == "collection")
     if (const auto settings = c.node().get("/collections/" + name.id + "/settings"))
       warn_of_plain_data(c, (*settings)["encryption"].text);

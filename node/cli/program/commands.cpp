@@ -18,6 +18,7 @@
 #include "node/cli/named/node_status.hpp"
 #include "node/cli/named/snapshot_commands.hpp"
 #include "node/cli/recovery/recover.hpp"
+#include "node/cli/recovery/vault_commands.hpp"
 #include "node/cli/setup/init.hpp"
 #include "node/cli/sync/backup.hpp"
 #include "node/cli/tools/tools.hpp"
@@ -78,6 +79,7 @@ constexpr std::array command_groups{
     kubo_import_commands,
     catalog_commands,
     recovery_commands,
+    vault_commands,
     demo_commands,
     doctor_commands,
     mute_commands,

@@ -12,10 +12,25 @@ namespace weir::cli {
 
 namespace {
 
+setting_list s3_settings_of(const parsed& given) {
+  setting_list chosen;
+  if (given.has("vault-url"))
+    chosen.emplace_back("dataset_s3.url", given.get("vault-url"));
+  if (given.has("vault-region"))
+    chosen.emplace_back("dataset_s3.region", given.get("vault-region"));
+  if (std::error_code ignored; given.has("vault-credentials-file"))
+    chosen.emplace_back("dataset_s3.credentials_file",
+                        std::filesystem::absolute(given.get("vault-credentials-file"), ignored).string());
+  return chosen;
+}
+
 result<setting_list> settings_of_recovery(context& c) {
   const auto& given = c.given();
   WEIR_TRY(const auto data, default_data_folder());
   setting_list chosen{{"data", data.string()}, {"chain", given.get("chain")}, {"estuary-public", "token"}};
+  if (!given.has("chain"))
+    chosen.erase(chosen.begin() + 1);
+  std::ranges::move(s3_settings_of(given), std::back_inserter(chosen));
   for (const char* name : {"chain-token-file", "wallet-key-file"})
     if (std::error_code ignored; given.has(name))
       chosen.emplace_back(name, std::filesystem::absolute(given.get(name), ignored).string());
@@ -53,6 +68,21 @@ result<default_setup> prepare_default_setup(context& c, recovery::recovery_reque
     if (std::filesystem::create_directories(folder, code); code)
       return os_error(code.value(), "The folder cannot be created", folder);
   return setup;
+}
+
+status prepare_vault_access(context& c, recovery::recovery_request& request) {
+  const auto file = default_config_file();
+  const bool has_s3 =
+      std::ranges::any_of(request.vaults, [](const std::string& place) { return place.starts_with("s3://"); });
+  if (std::error_code ignored;
+      has_s3 && !c.given().has("vault-url") && file && std::filesystem::exists(*file, ignored)) {
+    WEIR_TRY(const auto text, read_user_file(file->string()));
+    WEIR_TRY(const auto options, options_in(text));
+    request.node.singularity = options.singularity;
+  }
+  for (const auto& [name, value] : s3_settings_of(c.given()))
+    WEIR_CHECK(apply_setting(request.node, name, value));
+  return {};
 }
 
 status write_default_setup(context& c, default_setup setup, const recovery::report& found) {

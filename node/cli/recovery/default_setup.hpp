@@ -15,4 +15,7 @@ result<default_setup> prepare_default_setup(context& c, recovery::recovery_reque
 /// Writes the file, with the lost node's limits, unless it exists.
 status write_default_setup(context& c, default_setup setup, const recovery::report& found);
 
+/// Gives the request the S3 settings of the options, or else of the default configuration file.
+status prepare_vault_access(context& c, recovery::recovery_request& request);
+
 } // namespace weir::cli

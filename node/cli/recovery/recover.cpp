@@ -2,6 +2,7 @@
 
 #include "actors/model/warm/account_rules.hpp"
 #include "messages/types/text.hpp"
+#include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/resume.hpp"
@@ -11,8 +12,10 @@
 #include "node/cli/recovery/default_setup.hpp"
 #include "node/cli/recovery/recovery_report.hpp"
 #include "node/cli/seed_input.hpp"
+#include "node/cli/setup/vault_choice.hpp"
 #include "node/runtime/recovery/node_recovery.hpp"
 #include "node/runtime/startup/first_start.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/support/file.hpp"
 
 #include <cstdlib>
@@ -25,9 +28,26 @@ namespace weir::cli {
 
 namespace {
 
+status read_vault_options(const parsed& given, recovery::recovery_request& request) {
+  for (const auto& typed : given.all("vault"))
+    if (const auto place = vault_place(typed); std::ranges::count(request.vaults, place) == 0)
+      request.vaults.push_back(place);
+  for (const std::string name : {"deal", "explorer", "node", "provider-url"})
+    if (given.has(name) && !given.has("chain"))
+      return fail(errc::usage, "--" + name + " needs --chain URL.");
+  request.options.is_quick = given.has("quick");
+  if (!given.has("at"))
+    return {};
+  if (given.has("chain"))
+    return fail(errc::usage, "--at selects an earlier catalog of a vault, so it cannot be combined with --chain.");
+  WEIR_TRY(request.options.at.value, parse_time(given.get("at"), wall_clock().value));
+  return {};
+}
+
 status read_recovery_options(const parsed& given, recovery::recovery_request& request) {
-  if (!given.has("chain"))
-    return fail(errc::usage, "A recovery needs --chain URL.");
+  if (!given.has("chain") && !given.has("vault"))
+    return fail(errc::usage, "A recovery needs --chain URL, or --vault PLACE.");
+  WEIR_CHECK(read_vault_options(given, request));
   if (given.has("set") && (given.has("data") || given.has("dry-run")))
     return fail(errc::usage, "--set cannot be combined with --data or --dry-run, which write no configuration file.");
   if (given.has("deal")) {
@@ -93,6 +113,15 @@ result<recovery::report> rehearse_in_temporary_folder(const recovery::recovery_r
   return found;
 }
 
+std::string next_step_text(const recovery::recovery_request& request, const recovery::report& found) {
+  if (!request.node.chain.empty())
+    return std::string{" Its data is offloaded, and is read from the providers"}
+           + (request.vaults.empty() ? "" : " and the vault")
+           + ". Nothing is repaired or renewed until you run `weir resume`.";
+  return std::string{" It reads its data from the vault, so keep that attached."}
+         + (found.is_read_only ? "" : " It writes nothing there until you run `weir resume`.");
+}
+
 result<int> run_recovery(context& c) {
   recovery::recovery_request request;
   WEIR_CHECK(read_recovery_options(c.given(), request));
@@ -102,6 +131,7 @@ result<int> run_recovery(context& c) {
   if (!is_rehearsal && !c.given().has("data")) {
     WEIR_TRY(setup, prepare_default_setup(c, request));
   }
+  WEIR_CHECK(prepare_vault_access(c, request));
   WEIR_TRY(request.passphrase, wallet_secret(c.given().get("wallet-key-file", request.node.wallet_key_file)));
   WEIR_TRY(request.words.words, read_seed_words());
   std::ifstream opened;
@@ -114,7 +144,7 @@ result<int> run_recovery(context& c) {
     c.note("The unknown contents may have been removed on purpose, so they are not renewed. To keep all of them, "
            "repeat the recovery with --renew-unknown. To keep one, run `weir api contents.change ID --copies N`. "
            "Warm copies stay, and cost rent, until their content is removed.");
-  if (!found.limits.contains("budget") && !found.limits.contains("warm-budget"))
+  if (c.given().has("chain") && !found.limits.contains("budget") && !found.limits.contains("warm-budget"))
     c.note("No budget was recovered. If the node needs one, set it before you resume payments.");
   if (is_rehearsal) {
     c.note("This was a rehearsal. Nothing was changed.");
@@ -126,8 +156,7 @@ result<int> run_recovery(context& c) {
   const bool may_ask = is_new_config && ::isatty(STDIN_FILENO) != 0; // a script that supplies the words must not wait
   set_up_alerts(c, config, may_ask ? terminal : nullptr);
   c.note(std::string{c.given().has("data") ? "Start the node on this folder." : "Start the node with `weir node`."}
-         + " Its data is offloaded, and is read from the providers. Nothing is repaired or renewed until you run "
-           "`weir resume`.");
+         + next_step_text(request, found));
   return 0;
 }
 
@@ -136,12 +165,19 @@ result<int> run_recovery(context& c) {
 std::vector<command> recovery_commands() {
   return {
       {"recover",
-       "Rebuild a lost node from the seed words on standard input, the chain and the catalog.",
+       "Rebuild a lost node from the seed words on standard input, and from the chain, a vault or both.",
        "--data ~/new --chain http://127.0.0.1:1234/rpc/v1 < words",
        run_recovery,
        {{"data", "DIR",
          "the new data folder (default: that of the default configuration file, which is written if it is missing)"},
-        {"chain", "URL", "the JSON-RPC of a Lotus node or gateway; required"},
+        {"chain", "URL", "the JSON-RPC of a Lotus node or gateway; required without --vault"},
+        {"vault", "PLACE", "also read this vault: a folder, or s3://BUCKET/PREFIX", true},
+        {"at", "TIME", "with --vault alone: take the catalog that the vault had at this time"},
+        {"quick", "", "do not read a vault's folder whole to find damaged files"},
+        {"vault-url", "URL",
+         "the endpoint of an S3 vault (default: `url` in [dataset_s3] of the default configuration file)"},
+        {"vault-region", "REGION", "its region"},
+        {"vault-credentials-file", "FILE", "its credentials, as for `credentials_file` in [dataset_s3]"},
         {"explorer", "URL", "list the deals with this chain explorer, such as https://filfox.info; a gateway needs it"},
         {"deal", "ID", "start from this deal of a piece with a catalog; without --explorer, newer deals are not found"},
         {"node", "TAG", "recover the node whose warm data sets have this tag, if several nodes share the seed"},

@@ -70,7 +70,10 @@ std::string recovery_json(const recovery::report& found) {
   json::writer w;
   w.begin_object().key("asOf");
   found.newest.exists() ? w.value(found.newest.time.value) : w.null();
-  w.member("generation", found.generation).member("parts", found.parts).member("contents", found.contents);
+  w.member("readOnly", found.is_read_only)
+      .member("generation", found.generation)
+      .member("parts", found.parts)
+      .member("contents", found.contents);
   w.member("bytes", found.bytes).member("entries", found.entries).member("pieces", found.pieces);
   w.member("deals", found.deals).member("fetchedBytes", found.fetched_bytes).member("lostCount", found.lost_count);
   write_content_list(w, "lost", found.lost);

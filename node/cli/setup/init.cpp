@@ -10,6 +10,7 @@
 #include "node/cli/setup/init_choices.hpp"
 #include "node/cli/setup/questions.hpp"
 #include "node/cli/setup/systemd_service.hpp"
+#include "node/cli/setup/vault_choice.hpp"
 #include "node/cli/setup/warm_defaults.hpp"
 #include "node/config/default_file.hpp"
 #include "node/config/options.hpp"
@@ -35,6 +36,7 @@ namespace fs = std::filesystem;
 struct new_wallet {
   std::string words, address;
   std::string warm_address{}; ///< the 0x address, if the node uses warm storage
+  std::string vault_note{};
 };
 
 /// It is stored in the node's records, and not in the file, so that `weir data-reduction off` lasts.
@@ -44,7 +46,8 @@ bool chooses_data_reduction(const node_options& options) {
 }
 
 /// Runs the node for a moment, on free loopback ports and without a real network, so that it creates its seed.
-result<new_wallet> create_wallet(const node_options& configured, const std::string& rent_budget) {
+result<new_wallet> create_wallet(const node_options& configured, const init_choices& chosen) {
+  const auto& rent_budget = chosen.rent_budget;
   node_options options;
   options.data = configured.data;
   options.api = options.gateway = options.pieces = "127.0.0.1:0";
@@ -53,6 +56,10 @@ result<new_wallet> create_wallet(const node_options& configured, const std::stri
   options.devnet_seed = configured.devnet_seed;
   options.devnet_profile = configured.devnet_profile;
   options.require_token = configured.require_token; // else another user could read the seed meanwhile
+  if (!chosen.vault.empty()) {                      // it needs the S3 endpoint, and warns a node that does not encrypt
+    options.singularity = configured.singularity;
+    options.archive.encrypt = configured.archive.encrypt;
+  }
   WEIR_TRY(const auto running, runtime::start(std::move(options)));
   const auto api = running->addresses().at("api");
   const bool is_open{client{api, ""}.get("/wallets")}; // a recovered folder can require a token too
@@ -76,11 +83,13 @@ result<new_wallet> create_wallet(const node_options& configured, const std::stri
     WEIR_TRY(const auto account, node.get("/warm"));
     wallet.warm_address = account["ethAddress"].text;
   }
+  if (!chosen.vault.empty())
+    wallet.vault_note = add_first_vault(node, chosen.vault);
   return wallet;
 }
 
 void note_choices(context& c, const node_options& options) {
-  if (options.archive.storage == storage_choice::warm)
+  if (options.archive.storage == storage_choice::warm && (options.devnet || !options.chain.empty()))
     c.note("Storage is warm: two providers keep a copy each, prove it daily, and get rent in USDFC. New data "
            "waits for `warm-wait` to share a piece, and `weir status NAME --wait` stores it at once.");
   if (chooses_data_reduction(options))
@@ -103,6 +112,10 @@ void note_choices(context& c, const node_options& options) {
 }
 
 void note_funding(context& c, const node_options& options, const init_choices& chosen, const new_wallet& wallet) {
+  if (!wallet.vault_note.empty())
+    c.note(wallet.vault_note);
+  if (options.chain.empty() && !options.devnet && !chosen.vault.empty())
+    return;
   if (options.chain.empty())
     c.note(options.devnet ? "The devnet's providers live in the data folder too, so they are no backup."
                           : "Without a network, the data stays on this machine only.");
@@ -186,7 +199,7 @@ result<new_wallet> create_node(const node_options& options, const init_choices& 
   const auto create = [&]() -> status {
     if (!chosen.invitation.empty())
       return join_cluster(options, chosen.invitation);
-    WEIR_TRY(wallet, create_wallet(options, chosen.rent_budget));
+    WEIR_TRY(wallet, create_wallet(options, chosen));
     return {};
   };
   WEIR_CHECK(account ? run_as(*account, options.data, create) : create());
@@ -319,6 +332,7 @@ std::vector<command> init_commands() {
         {"heartbeat", "URL", "a push monitor that the node requests while no condition is serious (default: none)"},
         {"keep-free", "SIZE|none",
          "offload safe data to keep this much of the disk free (default: none; 20GiB on a named network)"},
+        {"vault", "PLACE|none", "also keep the data in this folder, or at s3://BUCKET/PREFIX (default: none)"},
         {"join", "TOKEN", "set up a member of the cluster that made this token with `weir cluster invite`"},
         {"join-file", "FILE", "file with the token for --join, which keeps it out of the process list"},
         {"swarm", "MULTIADDR", "with --join: the address for the other members (default: /ip4/0.0.0.0/tcp/4001)"},

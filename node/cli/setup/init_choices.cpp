@@ -4,6 +4,7 @@
 #include "messages/types/text.hpp"
 #include "node/cli/setup/market_price.hpp"
 #include "node/cli/setup/questions.hpp"
+#include "node/cli/setup/vault_choice.hpp"
 #include "node/cli/unit_warnings.hpp"
 #include "storage/support/text_file.hpp"
 
@@ -230,9 +231,16 @@ result<init_choices> choose_settings(context& c, const std::filesystem::path& da
                          "", true, check_network}));
   WEIR_CHECK(add_network(c, network, all));
   all.makes_offers = is_interactive(c) && (all.network != nullptr || has_asked(c));
+  if (!all.invitation.empty() && c.given().has("vault"))
+    return fail(errc::usage, "A member shares the cluster's vaults, so leave --vault out.");
   WEIR_CHECK(all.invitation.empty() ? add_payment(c, network, all) : add_membership(c, chosen));
   WEIR_CHECK(add_heartbeat(c, chosen));
   WEIR_CHECK(add_keep_free(c, network, chosen));
+  WEIR_TRY(all.vault,
+           choose_vault(c, all.invitation.empty() && (all.makes_offers || (is_interactive(c) && network == "none")),
+                        network != "none"));
+  if (!all.vault.empty() && network == "none" && !c.given().has("storage")) // its pieces then suit a later network
+    chosen.insert(chosen.end(), {{"storage", "warm"}, {"warm-wait", "1d"}});
   chosen.emplace_back("estuary-public", "token");
   if (all.invitation.empty())
     chosen.insert(chosen.end(), {{"encrypt", "true"},

@@ -12,6 +12,7 @@ struct init_choices {
   std::string rent_budget{}; ///< of warm storage; the node's records have it, and not the file
   const named_network* network = nullptr;
   std::string invitation{};  ///< of a member that joins; it is not written to the file
+  std::string vault{};       ///< its place; the node's records have it
   bool makes_offers = false; ///< the optional steps are offered at the terminal
 };
 

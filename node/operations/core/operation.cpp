@@ -33,6 +33,7 @@ namespace weir::api {
   X(store)                                                                                                             \
   X(queue)                                                                                                             \
   X(backup)                                                                                                            \
+  X(vault)                                                                                                             \
   X(dag)                                                                                                               \
   X(pin)                                                                                                               \
   X(fetch)                                                                                                             \

@@ -1,5 +1,6 @@
 #include "node/runtime/recovery/node_recovery.hpp"
 
+#include "node/runtime/dataset_backends.hpp"
 #include "node/runtime/startup/recovery_folder.hpp"
 #include "storage/filecoin/keystore.hpp"
 #include "storage/records/store.hpp"
@@ -67,11 +68,20 @@ status install_rebuilt_folders(const fs::path& data) {
   return sync_folder(data);
 }
 
-result<rebuilt_node> rebuild_for_folder(const recovery_request& request, data_folder& folder) {
-  const auto work = work_folder(folder.root());
-  WEIR_TRY(const auto outside, remote_sources::open(request.node, request.listing, work, request.progress));
-  WEIR_TRY(auto rebuilt, rebuild(request.words.words, outside->get(), request.options, work));
-  WEIR_CHECK(folder.belong_to(outside->get().network, outside->genesis()));
+/// With a `folder`, it also records the network there.
+result<rebuilt_node> rebuild_in(const recovery_request& request, const fs::path& work, data_folder* folder) {
+  std::unique_ptr<remote_sources> outside;
+  if (!request.node.chain.empty()) {
+    WEIR_TRY(outside, remote_sources::open(request.node, request.listing, work, request.progress));
+  }
+  auto from = outside ? outside->get() : sources_without_chain(request.progress);
+  for (const auto& place : request.vaults) {
+    WEIR_TRY(auto store, open_vault(request.node, place));
+    from.vaults.push_back({place, std::move(store)});
+  }
+  WEIR_TRY(auto rebuilt, rebuild(request.words.words, from, request.options, work));
+  if (const auto network = outside ? from.network : rebuilt.found.network; folder != nullptr && !network.empty())
+    WEIR_CHECK(folder->belong_to(network, outside ? outside->genesis() : cid{}));
   return rebuilt;
 }
 
@@ -93,7 +103,7 @@ result<report> recover_node(const recovery_request& request) {
   const bool was_complete = check_not_interrupted(folder.root()).ok();
   WEIR_CHECK(make_folder(work, 0700));
   WEIR_CHECK(remove_file(work / "landmark")); // of an earlier attempt, perhaps with another chain
-  auto rebuilt = rebuild_for_folder(request, folder);
+  auto rebuilt = rebuild_in(request, work, &folder);
   if (!rebuilt) {
     if (was_complete)
       (void)remove_recovery_tree(work);
@@ -107,8 +117,7 @@ result<report> recover_node(const recovery_request& request) {
 
 result<report> rehearse_recovery(const recovery_request& request, const fs::path& scratch) {
   WEIR_CHECK(filecoin::key_line::of(request.words.words));
-  WEIR_TRY(const auto outside, remote_sources::open(request.node, request.listing, scratch, request.progress));
-  WEIR_TRY(auto rebuilt, rebuild(request.words.words, outside->get(), request.options, scratch));
+  WEIR_TRY(auto rebuilt, rebuild_in(request, scratch, nullptr));
   return std::move(rebuilt.found);
 }
 

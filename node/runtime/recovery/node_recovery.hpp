@@ -14,6 +14,7 @@ struct recovery_request {
   deal_listing listing;
   rebuild_options options;
   std::function<void(const std::string&)> progress;
+  std::vector<std::string> vaults; ///< their places; with one, `node` needs no chain
 };
 
 /// The data folder must be new, or that of a recovery on which no node has run. After an error it is as it was, or

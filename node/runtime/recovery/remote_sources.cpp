@@ -104,6 +104,20 @@ struct remote_sources::clients {
   }
 };
 
+sources sources_without_chain(std::function<void(const std::string&)> progress) {
+  const auto nothing_there = [](const auto&) { return fail(errc::not_found, "The recovery has no chain."); };
+  sources s;
+  s.has_chain = false;
+  s.head = s.finalized = wall_epoch();
+  s.time = wall_clock();
+  s.progress = std::move(progress);
+  s.lookup_id = nothing_there;
+  s.next_nonce = nothing_there;
+  s.get_deal = nothing_there;
+  s.list_deals = [](const client_keys&) { return std::vector<chain_deal>{}; };
+  return s;
+}
+
 remote_sources::remote_sources() : clients_{std::make_unique<clients>()} {}
 remote_sources::~remote_sources() = default;
 

@@ -15,6 +15,9 @@ struct deal_listing {
   bool is_enabled = true;
 };
 
+/// A chain that has nothing, at the epoch of a node without a network.
+sources sources_without_chain(std::function<void(const std::string&)> progress);
+
 class remote_sources {
 public:
   /// Waits for the chain node. `options` has its URL, token file and rate. The chain client keeps a file in `folder`.

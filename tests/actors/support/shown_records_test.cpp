@@ -25,6 +25,7 @@ std::map<std::string, std::string> unwatched_tables() {
       {"its changes are events of its collection",
        "collection-policies collection-documents entry-versions sync-runs run-marks"},
       {"`collections.grants` shows it, after the events `grant.changed` and `grant.revoked`", "collection-grants"},
+      {"`vaults.list` shows it, after the event `vault.changed`", "vaults vault-pieces"},
       {"watches show the members of a group", "content-groups group-edits group-members group-index"},
       {"`datasets.get` shows it, after the event `dataset.changed`", "piece-lists"},
       {"`cluster.policy` shows it, after the events `archive.changed` and `member.changed`", "cluster-policies"},

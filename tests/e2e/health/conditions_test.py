@@ -17,11 +17,12 @@ from support.node.signals import DAY, TOO_LONG, Rig, flip_bit, refusing_writes, 
 from support.polling import eventually
 from support.recovery.condition_rows import RECOVERY_ROWS
 from support.recovery.steps import seed_words
+from support.recovery.vault_rows import VAULT_ROWS
 from support.warm.contract_proxy import ContractProxy
 from support.warm.devnet import WarmDevnet
 from support.warm.site import Site
 
-ROWS = [*CLUSTER_ROWS, *RECOVERY_ROWS]
+ROWS = [*CLUSTER_ROWS, *RECOVERY_ROWS, *VAULT_ROWS]
 row = row_decorator(ROWS)
 
 

@@ -206,6 +206,10 @@ export class Mock {
     return { items, serious: items.filter((c) => c.severity === 'serious' && !c.muted).length }
   }
 
+  get_vaults({ res }) {
+    json(res, { items: this.world.vaults })
+  }
+
   get_conditions({ res }) {
     json(res, this.conditions())
   }

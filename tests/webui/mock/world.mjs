@@ -35,6 +35,7 @@ export class World {
     this.freeBytes = 181 * 2 ** 30
     // These change without a transaction. `mutes` maps a condition's id to the end of its mute, or to 0.
     this.conditions = []
+    this.vaults = []
     this.mutes = new Map()
     this.collections = []
     this.isFunded = true

@@ -2631,6 +2631,39 @@ export type UserWithUsage = {
   problem: Problem // Why the data cannot become safe.
 }
 
+export type Vault = {
+  name: string
+  place: string // A folder on the node's machine, or s3://BUCKET/PREFIX.
+  state: 'ready' | 'filling' | 'failing' | 'read-only' | 'absent'
+  problem: Problem // Why it is failing, read-only or absent.
+  runs: VaultRun[] // For each collection, the newest run that the vault and the seed words bring back whole.
+  written: number // The time of the records in its catalog; 0 before the first.
+  seen: number // When it was last attached, to the hour.
+  checked: number // When files were last read back, by the daily sample or a check; 0 for never.
+  pieces: number // Its intact pieces.
+  size: number // Their size.
+  missing: number // The needed pieces that it lacked when it was last seen.
+  leftOut: number // Plain pieces and the CARs of data sets, which it does not take.
+  damaged: number // The files that were found damaged or gone since the last check began.
+  syncing: boolean // A requested sync has not ended.
+  checking: boolean // A requested check has not ended.
+  allowPlain: boolean
+  keepAll: boolean
+  expectEvery: number
+  warnings: string[] // About its place; only in the response that adds it.
+}
+
+export type VaultList = {
+  items: Vault[]
+}
+
+export type VaultRun = {
+  collection: string // The collection's name.
+  owner: string // Its owner.
+  run: number // The number of the run.
+  ended: number // When the run ended.
+}
+
 export type Verdict = 'safe' | 'in-progress' | 'unprotected' | 'at-risk' | 'lost'
 
 export type Versioning = 'off' | 'on' | 'suspended'

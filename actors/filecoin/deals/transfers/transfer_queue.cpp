@@ -112,7 +112,7 @@ private:
 
   task<nothing> on_request_upload(const request_context& /* c */, const request_upload& q) {
     remove(q.uuid.value);
-    if (const auto x = newest()->get<deal>(q.uuid); !x || x->value.state > deal_state::proposed)
+    if (const auto x = newest()->get<deal>(q.uuid); !q.is_for_vault && (!x || x->value.state > deal_state::proposed))
       return ended_before_upload();
     auto turn = uploads_.try_emplace(q.uuid.value, upload{q, {}}).first->second.turn.get_task();
     schedule_.request(q.uuid.value, q.demand);

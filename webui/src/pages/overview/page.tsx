@@ -3,6 +3,7 @@ import { at } from '../../api/http'
 import { Safety } from '../../drawings/safety'
 import { status } from '../../live/feed'
 import { tenant } from '../../live/node'
+import { session } from '../../live/session'
 import { nextStep } from '../../live/status'
 import { summary, summaryError } from '../../live/summary'
 import { Command } from '../../parts/text'
@@ -15,6 +16,7 @@ import { Headline } from './headline'
 import { Prose } from './prose'
 import { Recovery } from './recovery'
 import { Terms } from './terms'
+import { Vaults } from './vaults'
 
 function NextStep() {
   const step = nextStep.value
@@ -56,6 +58,7 @@ export function OverviewPage() {
           <div class="stack">
             <Terms s={s} />
             <Recovery />
+            {session.value?.admin && <Vaults />}
           </div>
         </div>
       )}

@@ -1,0 +1,27 @@
+#include "actors/model/vaults/vault_records.hpp"
+
+#include <algorithm>
+
+namespace weir::vaults {
+
+bool has_vaults(const records::reader& state) {
+  return !state.list<vault>(1).value_or({}).empty();
+}
+
+result<std::vector<stored_piece>> files_of_piece(const records::reader& state, const cid& piece) {
+  std::vector<stored_piece> found;
+  const auto add = [&found](records::stored<stored_piece> row) { found.push_back(std::move(row.value)); };
+  WEIR_CHECK(state.each<stored_piece>(add, {records::encode_prefix(piece), {}}));
+  return found;
+}
+
+result<bool> is_in_vault(const records::reader& state, const cid& piece) {
+  WEIR_TRY(const auto files, files_of_piece(state, piece));
+  return !files.empty();
+}
+
+bool is_intact_in_vault(const records::reader& state, const cid& piece) {
+  return !std::ranges::all_of(files_of_piece(state, piece).value_or({}), &stored_piece::is_damaged);
+}
+
+} // namespace weir::vaults

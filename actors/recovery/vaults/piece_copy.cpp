@@ -1,0 +1,108 @@
+#include "actors/recovery/vaults/piece_copy.hpp"
+
+#include "actors/model/vaults/vault_access.hpp"
+#include "actors/model/vaults/vault_sources.hpp"
+#include "actors/recovery/vaults/piece_survey.hpp"
+#include "actors/store/holdings/local_store_requests.hpp"
+#include "actors/store/holdings/pieces/plain_packs.hpp"
+#include "actors/store/piece_reader/blocking_reader.hpp"
+#include "actors/store/piece_reader/provider_sources.hpp"
+#include "actors/support/service/directory.hpp"
+#include "actors/support/uplink.hpp"
+#include "storage/encrypted/range_reader.hpp"
+
+#include <algorithm>
+#include <thread>
+
+namespace weir::vaults {
+
+namespace {
+
+/// Returns `length` bytes of the piece.
+using slice_reader = outer_car_reader;
+
+slice_reader slices_of(encrypted::range_reader read) {
+  return [read = std::move(read)](std::uint64_t offset, std::size_t length) -> result<bytes> {
+    bytes data(length);
+    WEIR_CHECK(read(offset, data));
+    return data;
+  };
+}
+
+result<slice_reader> open_local_piece(const piece_copy& job, const piece& p) {
+  if (p.encrypted)
+    return open_outer_car(job.shelf.path_for(p), p, piece_keys_of(job.env), job.check);
+  WEIR_TRY(auto read, encrypted::open_range_reader(job.shelf.path_for(p)));
+  return slices_of(std::move(read));
+}
+
+/// Keeps an upload to S3 within the node's upload limit.
+status await_link(const piece_copy& job, std::uint64_t size) {
+  constexpr std::chrono::milliseconds step{50};
+  for (auto left = job.to.is_folder() ? std::chrono::milliseconds{} : job.env.link->limiter().take(size);
+       left.count() > 0; left -= step) {
+    WEIR_CHECK(job.check());
+    std::this_thread::sleep_for(std::min(left, step));
+  }
+  return job.check();
+}
+
+/// With `is_verified`, the reader returns only the piece's own bytes.
+result<copy_outcome> copy_from(const piece_copy& job, const piece_file& file, const slice_reader& read,
+                               bool is_verified, std::uint64_t slice_size) {
+  piece_digest digest{!is_verified};
+  std::string unavailable;
+  const auto produce = [&](const byte_sink& sink) -> status {
+    for (std::uint64_t offset = 0; offset < file.size; offset += slice_size) {
+      const auto slice = read(offset, std::min(slice_size, file.size - offset));
+      if (!slice) {
+        unavailable = slice.error().message;
+        return slice.error();
+      }
+      digest.update(*slice);
+      WEIR_CHECK(await_link(job, slice->size()));
+      WEIR_CHECK(sink(*slice));
+    }
+    if (digest.matches(file))
+      return job.confirm();
+    unavailable = "Its bytes do not match the piece CID.";
+    return fail(errc::corrupt, unavailable);
+  };
+  const auto written = job.store.write(file.path(), produce);
+  WEIR_CHECK(job.check());
+  if (!written && unavailable.empty())
+    return written.error();
+  return copy_outcome{file.size, digest.checksum(), std::move(unavailable)};
+}
+
+} // namespace
+
+result<copy_outcome> copy_piece(const piece_copy& job, const piece& p) {
+  constexpr std::uint64_t local_slice = 1 << 20, remote_slice = 8 << 20;
+  const auto state = job.env.look();
+  auto file = file_for(p);
+  if (const auto damaged = state->get<stored_piece>({p.cid, job.to.name})) // its name must be replaced
+    file.size = damaged->value.size;
+  std::string problems;
+  if (const auto local = open_local_piece(job, p)) {
+    WEIR_TRY(auto copied, copy_from(job, file, *local, p.encrypted, local_slice));
+    if (copied.unavailable.empty())
+      return copied;
+    problems = " The local file: " + copied.unavailable;
+    if (job.shelf.has_file(p.cid) && job.shelf.known_good(p.cid) != false)
+      job.env.directory->notify(report_damaged_piece{p.cid});
+  }
+  WEIR_TRY(auto providers, has_providers(job.env) ? sources_of(*state, p.cid) : std::vector<provider_endpoint>{});
+  blocking_piece_reader reader{job.link, 0};
+  for (const auto& source : add_vault_sources(*state, p.cid, std::move(providers))) {
+    if (source.provider == vault_address(job.to.name))
+      continue;
+    WEIR_TRY(auto copied, copy_from(job, file, slices_of(reader.copy(p.cid, source)), false, remote_slice));
+    if (copied.unavailable.empty())
+      return copied;
+    problems += " " + source_name(source.provider) + ": " + copied.unavailable;
+  }
+  return copy_outcome{.unavailable = problems.empty() ? "No source has it." : problems.substr(1)};
+}
+
+} // namespace weir::vaults

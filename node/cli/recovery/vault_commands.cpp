@@ -1,0 +1,160 @@
+#include "node/cli/recovery/vault_commands.hpp"
+
+#include "adapters/json/build.hpp"
+#include "messages/types/text.hpp"
+#include "node/cli/commands/api_command.hpp"
+#include "node/cli/commands/await_event.hpp"
+#include "node/cli/commands/shared.hpp"
+#include "node/cli/setup/vault_choice.hpp"
+
+#include <algorithm>
+#include <filesystem>
+
+namespace weir::cli {
+
+namespace vault_command {
+
+std::uint64_t count_of(const json::value& vault, const char* member) {
+  return vault[member].u64().value_or(0);
+}
+
+std::string runs_text(const json::value& vault, const std::string& collection) {
+  constexpr std::size_t max_shown = 5;
+  std::vector<std::string> runs;
+  for (const auto& run : vault["runs"].items)
+    if (collection.empty() || run["collection"].text == collection)
+      runs.push_back(fill("run {run} of {collection} ({ended:minute})", run));
+  if (runs.size() > max_shown) {
+    runs[max_shown] = "runs of " + std::to_string(runs.size() - max_shown) + " more";
+    runs.resize(max_shown + 1);
+  }
+  if (!runs.empty())
+    return "complete up to " + join_with(runs, ", ");
+  return count_of(vault, "written") == 0 ? "has no catalog yet"
+                                         : fill("has no complete run, and the catalog of {written:minute}", vault);
+}
+
+std::string summary_text(const json::value& vault, const std::string& collection = {}) {
+  const auto missing = count_of(vault, "missing"), left_out = count_of(vault, "leftOut");
+  return vault["name"].text + (vault["state"].text == "ready" ? ": " : " (" + vault["state"].text + "): ")
+         + runs_text(vault, collection) + (missing == 0 ? "" : "; lacks " + counted(missing, "piece"))
+         + (left_out == 0 ? "" : "; leaves out " + counted(left_out, "piece")) + fill("; seen {seen:minute}, ", vault)
+         + (count_of(vault, "checked") == 0 ? "not checked yet" : fill("checked {checked:minute}", vault));
+}
+
+void print_details(context& c, const json::value& vault) {
+  c.line(summary_text(vault));
+  c.line("  " + counted(count_of(vault, "pieces"), "piece") + fill(", {size:size}, in {place}", vault));
+  if (const auto& why = vault["problem"]["message"].text; !why.empty())
+    c.line("  " + why);
+}
+
+result<json::value> find_vault(context& c, const std::string& name) {
+  WEIR_TRY(const auto all, c.node().get("/vaults"));
+  for (const auto& vault : all["items"].items)
+    if (vault["name"].text == name)
+      return vault;
+  return fail(errc::not_found, "There is no vault with this name. `weir vault ls` lists them.", name);
+}
+
+/// Returns the vault once its member `flag` is false.
+result<json::value> await_end(context& c, const std::string& name, const char* flag) {
+  constexpr std::chrono::milliseconds max_wait = std::chrono::minutes{1};
+  for (std::uint64_t shown = 0;;) {
+    WEIR_TRY(const auto node, c.node().get("/node"));
+    WEIR_TRY(auto vault, find_vault(c, name));
+    if (!vault[flag].boolean())
+      return vault;
+    if (const auto missing = count_of(vault, "missing"); std::exchange(shown, missing) != missing && missing != 0)
+      c.note(name + " lacks " + counted(missing, "piece") + ".");
+    WEIR_CHECK(await_event(c.node(), {{"from", node["revision"].string()}}, max_wait,
+                           [](const json::value& event) { return event["kind"].text.starts_with("vault."); }));
+  }
+}
+
+result<int> add(context& c, const api_request& request) {
+  auto absolute = request;
+  member_at(absolute.body, "place") = json_string(vault_place(c.argument(1)));
+  WEIR_TRY(const auto added, absolute.send(c));
+  for (const auto& warning : added["warnings"].items)
+    c.note("warning: " + warning.text);
+  return c.print(added,
+                 fill("The node fills the vault {name} in {place}. `weir vault ls` shows how far it is.", added));
+}
+
+result<int> list(context& c, const api_request& request) {
+  WEIR_TRY(const auto all, request.send(c));
+  for (const auto& vault : all["items"].items)
+    c.json() ? c.object(vault) : print_details(c, vault);
+  if (all["items"].items.empty())
+    c.note("The node has no vault. `weir vault add NAME DIR` adds one.");
+  return 0;
+}
+
+result<int> sync(context& c) {
+  WEIR_TRY(const auto begun, c.node().send("POST", "/vaults/" + coded(c.argument(0)) + "/sync"));
+  if (!c.given().has("wait"))
+    return c.print(begun, "The vault is brought up to date. `weir vault ls` shows how far it is.");
+  WEIR_TRY(const auto vault, await_end(c, c.argument(0), "syncing"));
+  c.json() ? c.object(vault) : print_details(c, vault);
+  return vault["problem"]["message"].text.empty() ? 0 : 1;
+}
+
+result<int> check(context& c) {
+  auto names = c.given().arguments;
+  if (names.empty()) {
+    WEIR_TRY(const auto all, c.node().get("/vaults"));
+    for (const auto& vault : all["items"].items)
+      names.push_back(vault["name"].text);
+  }
+  if (names.empty())
+    return fail(errc::not_found, "The node has no vault. `weir vault add NAME DIR` adds one.");
+  bool has_failed = false;
+  for (const auto& name : names) {
+    WEIR_CHECK(c.node().send("POST", "/vaults/" + coded(name) + "/check"));
+    WEIR_TRY(const auto vault, await_end(c, name, "checking"));
+    const auto damaged = count_of(vault, "damaged");
+    const auto& state = vault["state"].text;
+    const bool is_sound = state != "absent" && state != "failing" && (damaged == 0 || state != "read-only");
+    has_failed = has_failed || !is_sound;
+    c.json() ? c.object(vault) : print_details(c, vault);
+    if (!c.json() && (is_sound || damaged != 0))
+      c.line(damaged == 0
+                 ? "  No file is damaged."
+                 : "  Damaged or gone: " + counted(damaged, "file") + (is_sound ? ". The vault is whole again." : "."));
+  }
+  return has_failed ? 1 : 0;
+}
+
+} // namespace vault_command
+
+json::value read_vaults(context& c) {
+  auto found = json::array();
+  found.items = c.node().get("/vaults").value_or({})["items"].items;
+  return found;
+}
+
+void print_vaults(context& c, const json::value& vaults, const std::string& label, const std::string& collection) {
+  for (const auto& vault : vaults.items)
+    c.line(label + vault_command::summary_text(vault, collection));
+}
+
+std::vector<command> vault_commands() {
+  return {
+      api_command("vault add NAME PLACE", "vaults.add", "usb /media/usb/weir", vault_command::add),
+      api_command("vault ls", "vaults.list", "", vault_command::list),
+      {"vault sync NAME",
+       "Pack the open buckets now, and bring the vault up to date. Each piece can cost a fee.",
+       "usb --wait",
+       vault_command::sync,
+       {{"wait", "", "wait until the disk can be pulled; exits with 1 if the vault is not up to date then"}}},
+      {"vault check [NAME]",
+       "Read all files of a vault, or of each, and write the damaged ones again. Exits with 1 if damage stays, or a "
+       "vault is absent.",
+       "usb", vault_command::check},
+      api_command("vault rm NAME", "vaults.remove", "usb",
+                  as_line("The node no longer uses the vault. Its files stay.")),
+  };
+}
+
+} // namespace weir::cli

@@ -1,0 +1,46 @@
+#pragma once
+// The files of a vault, in a folder or below an S3 prefix. A name is relative to the vault, as in "pieces/CID".
+#include "messages/types/bytes.hpp"
+#include "messages/types/result.hpp"
+
+#include <cstdint>
+#include <filesystem>
+#include <functional>
+#include <map>
+#include <memory>
+#include <span>
+#include <string>
+
+namespace weir::vaults {
+
+/// Passes the bytes of a file to the sink, in order.
+using file_producer = std::function<status(const std::function<status(bytes_view)>& sink)>;
+
+/// The sizes of files, by their names within a folder.
+using file_sizes = std::map<std::string, std::uint64_t>;
+
+/// Thread-safe. Every call blocks.
+class vault_store {
+public:
+  virtual ~vault_store() = default;
+
+  /// The files that are directly in the folder, which is empty for the top. A missing folder has none.
+  virtual result<file_sizes> list(const std::string& folder) = 0;
+  /// Fills `out`. errc::not_found for a missing file, and errc::corrupt for one that is too short.
+  virtual status read(const std::string& name, std::uint64_t offset, std::span<std::uint8_t> out) = 0;
+  /// The file gets its name only when it is complete and durable. An error of `produce` is returned unchanged.
+  virtual status write(const std::string& name, const file_producer& produce) = 0;
+  /// Succeeds for a missing file.
+  virtual status remove(const std::string& name) = 0;
+  /// Creates the subfolders, and deletes what interrupted writes have left. Nothing else creates a folder, so a write
+  /// to an empty mount point fails.
+  virtual status prepare() = 0;
+};
+
+/// Touches nothing. The store needs no links, modes or atomic replacement, which exFAT and SMB lack.
+std::shared_ptr<vault_store> open_folder_vault(const std::filesystem::path& folder);
+
+/// Whether the folder has the layout of a vault. An ordinary folder costs one system call.
+bool is_vault_folder(const std::string& path);
+
+} // namespace weir::vaults
