@@ -1,4 +1,4 @@
-## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; swarm: against Kubo among 30 peers; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; files: many small files, against restic and MinIO; datasets: preparation; sealing: a data set without stored CARs through a small disk; retrieval: offloaded small files, against curl; recovery: 100,000 entries from the catalog; link: a slow link, against restic; prices: padding, upload and the estimate; changes: the bytes and the rent of changing files, against restic; home: 300,000 files and 10 GiB from the first night to a restore, against restic
+## bench [NAME] [--json]: benchmarks, as ratios within one run; http: against nginx; node: a whole node; rpc: the remote API; ffs: jobs and watchers over it; kubo: against Kubo; ipfs: bitswap and the gateway; swarm: against Kubo among 30 peers; cluster: against ipfs-cluster; growth: cost at size n and 10 n; s3: against MinIO; files: many small files, against restic and MinIO; datasets: preparation; sealing: a data set without stored CARs through a small disk; retrieval: offloaded small files, against curl; recovery: 100,000 entries from the catalog; link: a slow link, against restic; prices: padding, upload and the estimate; changes: the bytes and the rent of changing files, against restic; home: 300,000 files and 10 GiB from the first night to a restore, against restic; vault: filling a vault, restoring from it and its nightly bytes, against restic
 dev_bench() {
   case "${1:-}" in
     http)
@@ -42,6 +42,10 @@ dev_bench() {
     home)
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir
       python3 tests/bench/home_bench.py "${@:2}"
+      ;;
+    vault)
+      [ -n "${WEIR_BINARY:-}" ] || dev_build weir
+      python3 tests/bench/vault_bench.py "${@:2}"
       ;;
     prices)
       [ -n "${WEIR_BINARY:-}" ] || dev_build weir

@@ -68,6 +68,7 @@ long_model() { run_seeds 200 model_test.py; }
 long_model_names() { run_seeds 50 model_names_test.py; }
 long_model_network() { run_seeds 30 model_network_test.py; }
 long_model_runs() { run_seeds 30 model_runs_test.py; }
+long_model_vaults() { run_seeds 30 model_vaults_test.py; }
 long_model_reuse() { run_seeds 30 model_reuse_test.py; }
 long_cluster_model_reuse() { WEIR_MODEL_MEMBERS=3 run_seeds 5 model_reuse_test.py; }
 long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recovery/recover_test.py; }
@@ -90,7 +91,7 @@ long_warm_year() { python3 tests/e2e/filecoin/warm_year.py --days "${WEIR_WARM_D
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard model model_names model_network model_runs model_reuse recover kills ffs_kills disk_damage cluster_simulation partitions
+  local all=(ffs_steps slow_cases dashboard model model_names model_network model_runs model_vaults model_reuse recover kills ffs_kills disk_damage cluster_simulation partitions
     upgrade cluster_model cluster_model_reuse model_years cluster_model_years model_progress cluster_model_progress model_upkeep years warm_year
     ordinary_year home institute gcc)
   local part failed=() skipped=() status started

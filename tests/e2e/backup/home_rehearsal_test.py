@@ -1,7 +1,8 @@
 #!/usr/bin/env python3
 """The home rehearsal: an archive that is many times its disk, behind a link that is slow and drops.
 
-The user has `weir init`, `weir backup` and `weir status`, and recovers once. No other command changes the node, except that the
+The user has `weir init`, `weir backup` and `weir status`, and recovers once. A vault takes the data through the loss of both
+warm providers. No other command changes the node, except that the
 collection for market deals is created with two copies.
 WEIR_REHEARSAL=full stores twenty times the disk, as `./dev test long home` does. That disk cannot be much smaller: the records of
 so many pieces and days take tens of MiB at any scale, and the node needs their size twice.
@@ -130,6 +131,20 @@ class Rehearsal:
             user.net.set(lost, offline="on", slash_at="1")
         self.until(lambda: all(len(each - {lost}) >= 2 for each in self.holders().values()) and user.is_safe(), "the repairs")
 
+    def lose_both_providers(self) -> None:
+        """They stop serving at once, so the offloaded pieces can come only from the vault."""
+        user, lost = self.user, set().union(*self.holders().values())
+        check(any(not piece["local"] and piece["state"] != "retired" for piece in user.api.everything("/api/v1/pieces")),
+              "nothing is offloaded")
+        for name in {user.warm_provider_of(deal) for deal in user.api.everything("/api/v1/deals", state="active")}:
+            user.net.set(name, serve="off", terminate="all", refuse="on")
+        user.max_arranging_seconds = 2  # most copies wait for room on the disk, which takes the chain's time
+
+        def is_placed_again() -> bool:
+            check(user.run("status")["verdict"] != "lost", "data that the vault has is called lost")
+            return all(len(each - lost) >= 2 for each in self.holders().values()) and user.is_safe()
+        self.until(is_placed_again, "the repairs from the vault")
+
     def pass_renewal(self) -> None:
         user = self.user
         ends = [deal["end"] for deal in user.api.everything("/api/v1/deals", state="active")]
@@ -163,11 +178,14 @@ class Rehearsal:
 def rehearse(folder: pathlib.Path, storage: str) -> None:
     with small_disk(folder, SCALE.disk // MIB) as disk, home_user(folder, disk) as user:
         rehearsal = Rehearsal(user, storage)
-        user.set_up(storage, keep_free=SCALE.disk // 4, **({"allow_padding": "true"} if storage == "market" else {}))
+        user.set_up(storage, keep_free=SCALE.disk // 4, vault=folder / "vault" if storage == "warm" else None,
+                    **({"allow_padding": "true"} if storage == "market" else {}))
         rehearsal.back_up_daily()
         rehearsal.lose_provider()
         if storage == "market":
             rehearsal.pass_renewal()
+        else:
+            rehearsal.lose_both_providers()
         rehearsal.lose_node_and_get_all()
         full = [line for line in user.node.log.read_text().splitlines() if "No space left" in line or "disk-full" in line]
         check(not full and rehearsal.least_free > 0, f"work has failed for lack of room: {full[:3]}")

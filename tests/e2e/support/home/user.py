@@ -74,12 +74,13 @@ class HomeUser:
         check(self.node.start().wait_ready(), self.node.tail())
         self.api = As(Api(self.node.addresses["api"]), (self.node.folder / "admin-token").read_text().strip())
 
-    def set_up(self, storage: str, keep_free: int | None = None, **settings: object) -> None:
+    def set_up(self, storage: str, keep_free: int | None = None, vault: pathlib.Path | None = None, **settings: object) -> None:
         """All that the user types before the first backup. An underscore in a setting's name stands for a hyphen."""
         self.settings = [f"--set={name.replace('_', '-')}={value}" for name, value in {"private_providers": "true", **settings}.items()]
         cache = [f"--keep-free={keep_free or 0}"]
         payment = ["--budget", "5USDFC", "--auto-deposit"] if storage == "warm" else ["--storage", storage, "--budget", "1000FIL/30d"]
-        made = self.run("init", "--network", "calibration", "--chain", self.chain, "--yes", *payment, *cache, *self.settings)
+        made = self.run("init", "--network", "calibration", "--chain", self.chain, "--yes", *payment, *cache, f"--vault={vault or 'none'}",
+                        *self.settings)
         self.words = made["words"]
         self.settings += [f"--set=keep-free={keep_free}"] if keep_free else []
         self.net.fund(made["address"], "1000FIL")

@@ -1,0 +1,128 @@
+#!/usr/bin/env python3
+"""A vault in a folder beside restic, on the node of `weir init --network none`. home_folder.py has the files.
+
+fill: the wall time from `weir vault add` until `weir vault sync --wait` ends, with local pieces, against `restic copy` to a new repository.
+restore: the wall time of `weir recover --vault`, the node's start and `weir get`, against `restic restore`.
+night: the bytes of the files that a night with five edited files adds to the vault or replaces, against the same for restic's repository.
+The times are the medians of the runs, with a warm page cache. Exit status 1: a floor was missed.
+"""
+import argparse
+import json
+import os
+import pathlib
+import random
+import shutil
+import statistics
+import subprocess
+import sys
+import time
+from collections.abc import Callable, Iterator
+
+os.environ.setdefault("WEIR_E2E_DEADLINE", "1800")
+TESTS = pathlib.Path(__file__).resolve().parent.parent
+sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
+import home_folder  # noqa: E402
+from installed import restic_binary  # noqa: E402
+from support.harness import check, scratch  # noqa: E402
+from support.recovery.vaults import NAME, Computer, computer  # noqa: E402
+from support.values import MIB  # noqa: E402
+
+MAX_FILL_RATIO, MAX_RESTORE_RATIO, MAX_NIGHT_RATIO, NIGHT_ALLOWANCE = 1.5, 4, 2, 1.5e6
+EDITED_FILES, EDIT_SIZE = 5, 200
+Row = dict[str, object]
+
+
+def seconds_of(work: Callable[..., object], *arguments: object) -> float:
+    os.sync()
+    began = time.monotonic()
+    work(*arguments)
+    return time.monotonic() - began
+
+
+def bytes_written(top: pathlib.Path, work: Callable[[], object]) -> int:
+    def files() -> set[tuple[pathlib.Path, int, int]]:
+        return {(path, path.stat().st_mtime_ns, path.stat().st_size) for path in top.rglob("*") if path.is_file()}
+    before = files()
+    work()
+    return sum(size for _, _, size in files() - before)
+
+
+class Bench:
+    def __init__(self, folder: pathlib.Path, home: Computer) -> None:
+        self.folder, self.home = folder, home
+        self.source, self.vault, self.repository = folder / "source", folder / "vault", folder / "restic"
+
+    def restic(self, *words: object, repository: pathlib.Path | None = None) -> None:
+        subprocess.run([restic_binary(), "--cache-dir", self.folder / "cache", "-q", "-r", repository or self.repository, *map(str, words)],
+                       check=True, capture_output=True, env=dict(os.environ, RESTIC_PASSWORD="bench", RESTIC_FROM_PASSWORD="bench"))
+
+    def fill(self, name: str, place: pathlib.Path) -> None:
+        self.home.run("vault", "add", name, place)
+        check(self.home.sync(name)["runs"], "the vault has no run")
+
+    def time_fill(self) -> tuple[float, float]:
+        copy = self.folder / "copy"
+        ours = seconds_of(self.fill, "copy", copy)
+        self.home.run("vault", "rm", "copy")
+        shutil.rmtree(copy)
+        self.restic("init", "--from-repo", self.repository, "--copy-chunker-params", repository=copy)
+        theirs = seconds_of(lambda: self.restic("copy", "--from-repo", self.repository, repository=copy))
+        shutil.rmtree(copy)
+        return ours, theirs
+
+    def time_restore(self) -> tuple[float, float]:
+        target = self.folder / "restored"
+        with computer(self.folder) as new:
+            ours = (seconds_of(new.recover, self.home.words, "--vault", self.vault) + seconds_of(new.start)
+                    + seconds_of(new.run, "get", NAME, "-o", target))
+        subprocess.run(["diff", "-rq", "--no-dereference", self.source, target], check=True)
+        shutil.rmtree(target)
+        theirs = seconds_of(self.restic, "restore", "latest", "--target", target)
+        shutil.rmtree(target)
+        return ours, theirs
+
+    def nights(self, count: int) -> Iterator[tuple[int, int]]:
+        draw = random.Random(1)
+        files = sorted(path for path in self.source.rglob("*") if path.is_file() and not path.is_symlink())
+        for _ in range(count):
+            for path in draw.sample(files, EDITED_FILES):
+                data = path.read_bytes()
+                at = draw.randrange(len(data) + 1)
+                path.write_bytes(data[:at] + draw.randbytes(EDIT_SIZE) + data[at:])
+            yield (bytes_written(self.vault, lambda: (self.home.back_up(self.source), self.home.sync())),
+                   bytes_written(self.repository, lambda: self.restic("backup", self.source)))
+
+    def rows(self, options: argparse.Namespace) -> Iterator[Row]:
+        home_folder.fill(self.source, home_folder.Amount(options.files, options.size * MIB))
+        self.home.init("--vault", self.vault)
+        self.home.start()
+        self.home.await_run(self.home.back_up(self.source))
+        self.restic("init")
+        self.restic("backup", self.source)
+        for row, measure, limit in (("fill", self.time_fill, MAX_FILL_RATIO), ("restore", self.time_restore, MAX_RESTORE_RATIO)):
+            ours, theirs = map(statistics.median, zip(*(measure() for _ in range(options.runs)), strict=True))
+            yield {"row": row, "s": ours, "restic, s": theirs, "ratio": ours / theirs, "missed": ours > limit * theirs}
+        ours, theirs = map(statistics.mean, zip(*self.nights(options.nights), strict=True))
+        yield {"row": "night", "MB": ours / 1e6, "restic, MB": theirs / 1e6, "ratio": ours / theirs,
+               "missed": ours > MAX_NIGHT_RATIO * theirs + NIGHT_ALLOWANCE}
+
+
+def main() -> int:
+    parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
+    parser.add_argument("--files", type=int, default=15_600)
+    parser.add_argument("--size", type=int, default=408, metavar="MIB")
+    parser.add_argument("--runs", type=int, default=3)
+    parser.add_argument("--nights", type=int, default=30)
+    parser.add_argument("--json", action="store_true")
+    options, has_missed = parser.parse_args(), False
+    with scratch() as folder, computer(folder) as home:
+        for row in Bench(folder, home).rows(options):
+            has_missed |= row["missed"]
+            figures = "  ".join(f"{label} {value:.3f}" for label, value in row.items() if label not in ("row", "missed"))
+            text = f"{row['row']:10}{figures}" + ("  misses the floor" if row["missed"] else "")
+            print(json.dumps(row) if options.json else text, flush=True)
+    return int(has_missed)
+
+
+if __name__ == "__main__":
+    sys.exit(main())
