@@ -48,8 +48,11 @@ result<transaction_builder> record_vault_changes(const records::reader& state, c
   after.damaged += changes.damaged;
   if (change)
     change(after);
+  records::facts facts;
+  if (after.is_attached != before->value.is_attached)
+    facts.push_back(records::fact("attached", after.is_attached));
   if (!t.empty() || records::encode(after) != records::encode(before->value)) // this also conflicts with its removal
-    t.update(*before, after).say(event_kind::vault_changed, name);
+    t.update(*before, after).say(event_kind::vault_changed, name, {}, std::move(facts));
   return t;
 }
 

@@ -65,6 +65,25 @@ def a_vault_is_a_source_and_never_a_copy(folder: pathlib.Path) -> None:
         laptop.await_safe(10 * DAY)
 
 
+def a_repair_goes_on_as_soon_as_its_vault_is_attached(folder: pathlib.Path) -> None:
+    vault = folder / "vault"
+    with laptop_with_safe_file(folder) as laptop:
+        laptop.run("vault", "add", "usb", vault)
+        laptop.run("vault", "sync", "usb", "--wait")
+        offload(laptop)
+        drawer = vault.rename(folder / "drawer")
+        laptop.run("vault", "sync", "usb")
+        eventually(lambda: laptop.get("/vaults")["items"][0]["state"] == "absent", "the absence")
+        for name in laptop.holders():
+            laptop.net.set(name, serve="off", terminate="all", refuse="on")
+        [piece] = [each["cid"] for each in laptop.get("/pieces")["items"] if not each["local"]]
+        laptop.until(lambda: not laptop.get(f"/deals?state=active&piece={piece}")["items"], "the end of all copies", 60 * DAY, DAY)
+        same([each["code"] for each in laptop.get("/conditions")["items"] if each["code"] == "service-failing"], [])
+        drawer.rename(vault)
+        laptop.run("vault", "sync", "usb")
+        eventually(lambda: laptop.get(f"/deals?state=proposed&piece={piece}")["items"], "new copies, while the chain stands still")
+
+
 def retired_pieces_go_thirty_days_after_the_vault_knows(folder: pathlib.Path) -> None:
     vault, everything = folder / "vault", folder / "everything"
     with laptop_with_safe_file(folder) as laptop:
@@ -91,4 +110,4 @@ def retired_pieces_go_thirty_days_after_the_vault_knows(folder: pathlib.Path) ->
 
 if __name__ == "__main__":
     run_tests([an_old_vault_hides_nothing_that_providers_have, a_vault_is_a_source_and_never_a_copy,
-               retired_pieces_go_thirty_days_after_the_vault_knows])
+               a_repair_goes_on_as_soon_as_its_vault_is_attached, retired_pieces_go_thirty_days_after_the_vault_knows])

@@ -73,10 +73,11 @@ deal_maker::deal_maker(deal_maker_parts parts, deal_policy policy)
 
 std::vector<event_kind> deal_maker::kinds() {
   using enum event_kind;
-  return {piece_built,          piece_approved, content_wanted,      provider_seen,  provider_changed, chain_back,
-          message_landed,       wallet_created, replication_changed, deal_activated, metrics_updated,  user_changed,
-          deal_published,       deal_rejected,  deal_failed,         deal_slashed,   deal_unhealthy,   payments_resumed,
-          warm_account_changed, deal_expired,   store_damaged,       store_repaired, deal_checked,     replica_stored};
+  return {piece_built,     piece_approved, content_wanted,   provider_seen,        provider_changed,
+          chain_back,      message_landed, wallet_created,   replication_changed,  deal_activated,
+          metrics_updated, user_changed,   deal_published,   deal_rejected,        deal_failed,
+          deal_slashed,    deal_unhealthy, payments_resumed, warm_account_changed, deal_expired,
+          store_damaged,   store_repaired, deal_checked,     replica_stored,       vault_changed};
 }
 
 /// Marks all pieces that are not placed, and all contents whose terms are open. Placed pieces wait for their renewals.
@@ -132,6 +133,10 @@ void deal_maker::on_event(const event& e) {
   case payments_resumed:
   case warm_account_changed:
     return scheduler_.mark_waiting(false);
+  case vault_changed: // it may be the only source of a piece that lacks copies
+    if (fact_of(e, "attached") == "true")
+      scheduler_.mark_waiting(false);
+    return;
   case deal_checked:
     return providers_.note_trial(deal_uuid{e.subject});
   default: // the events of deals
