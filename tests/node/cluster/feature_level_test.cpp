@@ -114,7 +114,8 @@ TEST(feature_level, level_6_keeps_its_own_fields_and_loses_later_ones) {
 }
 
 TEST(feature_level, level_7_keeps_its_own_fields) {
-  auto t = records::transaction_builder{}.put(run_marks{}).take();
+  transaction t;
+  t.mutations.push_back({table_id::run_marks, "key", records::encode_as_version(run_marks{}, 1)});
   t.mutations.push_back({table_id::deals, "key", records::encode_as_version(test::sample<deal>(), 6)});
   t.mutations.push_back({table_id::providers, "key", records::encode_as_version(test::sample<provider>(), 7)});
   const auto before = t.mutations;
