@@ -15,16 +15,13 @@
 #include "actors/store/holdings/pieces/car_states.hpp"
 #include "actors/store/piece_reader/provider_sources.hpp"
 #include "messages/support/log.hpp"
+#include "storage/datasets/discarding_sink.hpp"
 
 #include <algorithm>
 
 namespace weir::datasets {
 
 namespace regeneration {
-
-class discarding_sink : public block_sink {
-  status write(const cid&, bytes_view) override { return {}; }
-};
 
 status regenerate_files(const task_environment& env, const car_owner& owner, const piece& p,
                         const interruption& check) {
@@ -129,7 +126,7 @@ result<bool> is_stored_elsewhere(const task_environment& env, const cid& piece_i
 
 result<written_index> measure_dataset_index(const task_environment& env, const dataset& set,
                                             std::vector<catalog_car> cars, const interruption& check) {
-  regeneration::discarding_sink nowhere;
+  discarding_sink nowhere;
   return write_dataset_index(env, set, std::move(cars), nowhere, check);
 }
 

@@ -83,11 +83,15 @@ status add_content(const records::reader& state, content made, const dataset_con
     WEIR_TRY(const auto known, state.find<piece>(p.cid));
     WEIR_TRY(const auto in_use, piece_in_use(state, p.cid));
     // The request for a single deal only claims what its piece is. A later CAR or claim replaces a wrong one.
-    if (known && !known->value.local && (!in_use || made.local) && known->value.copies == 0 && !known->value.encrypted)
+    if (known && !known->value.local && (!in_use || made.local) && known->value.copies == 0
+        && !known->value.encrypted) {
+      if (known->value.state != piece_state::retired) // a recovery may have found its copies
+        p.state = known->value.state;
       t.update(*known, p).say(event_kind::piece_built, p.cid.text(), {},
                               {fact("bucket", p.bucket), fact("again", true)});
-    else
+    } else {
       WEIR_CHECK(record_piece(state, p, t));
+    }
     WEIR_TRY(const auto placed, state.find<placement>({made.id, i}));
     t.put(placement{made.id, i, count, car.piece, 0, 0, car.car_size, car.root}, placed ? &placed->value : nullptr);
   }

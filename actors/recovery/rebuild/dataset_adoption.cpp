@@ -12,6 +12,7 @@
 #include "actors/recovery/rebuild/staged_records.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "actors/support/service/access.hpp"
+#include "storage/datasets/discarding_sink.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_tree.hpp"
 #include "storage/records/content_groups.hpp"
@@ -61,6 +62,7 @@ public:
     }
     WEIR_TRY(const auto sets, staged_.state().list<dataset>());
     for (auto [set, written] : sets) {
+      WEIR_CHECK(end_idle_rescan(set));
       const bool has_waited = set.wait.has_changes();
       if (set.wait.is_open())
         WEIR_CHECK(end_wait(set));
@@ -271,6 +273,32 @@ private:
   status forget_waiting_car(const generation& car) {
     staged_.erase(car);
     return car.done() ? forget_waiting_content(car.content) : status{};
+  }
+
+  /// A node that is off at night writes its catalog and begins its rescan at the same start. If that rescan had found
+  /// no change yet, the data set is that of the scan before.
+  status end_idle_rescan(dataset& set) {
+    if (set.state != dataset_state::active || !set.index_is_current || set.generations != set.generated)
+      return {};
+    WEIR_TRY(const auto generations, datasets::generations_of(staged_.state(), set.id));
+    std::vector<datasets::catalog_car> cars;
+    for (const auto& [g, written] : generations)
+      cars.push_back({g.scan, g.manifest, g.root, g.piece, g.piece_size});
+    if (const datasets::catalog_car paths{set.path_list_scan, set.path_list}; !paths.manifest.empty())
+      cars.insert(std::ranges::lower_bound(cars, paths.scan, {}, &datasets::catalog_car::scan), paths);
+    auto entries = datasets::catalog::open(lists_ / set.id, std::move(cars));
+    datasets::discarding_sink nowhere;
+    const auto totals =
+        entries ? datasets::write_index(*entries, nowhere, datasets::index_block_target, [] { return status{}; })
+                : entries.error();
+    if (!totals) // a list that is missing has a warning of its own
+      return {};
+    set.files = totals->files;
+    set.bytes = set.bytes_generated = totals->bytes;
+    set.scanned = true;
+    set.needs_comparison = false;
+    set.state = dataset_state::completed;
+    return staged_.put(set);
   }
 
   /// Changes that waited in the catalog were bought after it, or were only on the lost node. In that case the data set

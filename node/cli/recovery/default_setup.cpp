@@ -94,7 +94,7 @@ status write_default_setup(context& c, default_setup setup, const recovery::repo
       setup.settings.emplace_back(name, value);
   WEIR_CHECK(write_file_durably(setup.file, as_bytes(toml_text(setup.settings)), 0600)); // URLs may contain tokens
   std::vector<std::string> unset;
-  for (const std::string name : {"keep-free", "auto-deposit", "public-url"})
+  for (const std::string name : {"keep-free", "auto-deposit", "public-url", "reference-root"})
     if (std::ranges::count(setup.settings, name, &setting_list::value_type::first) == 0)
       unset.push_back("`" + name + "`");
   c.note("Wrote " + setup.file.string() + ". Add what else the old node had"

@@ -8,6 +8,7 @@ import subprocess
 from support.checks import refused, same
 from support.datasets.nights import Survey, changing, replicated_survey
 from support.datasets.node import Node, running, snapshot
+from support.datasets.services import config
 from support.harness import DEADLINE, WEIR, check, run_tests, weir, write_tree
 from support.polling import eventually
 from support.recovery.steps import lose, market_deals, providers_by_piece, recover, seed_words, start_recovered
@@ -210,6 +211,41 @@ def a_replaced_index_is_no_data(folder: pathlib.Path) -> None:
         same(s.alarms(), [])
 
 
+def a_catalog_from_the_start_of_a_rescan_gives_the_scan_before(folder: pathlib.Path) -> None:
+    with replicated_survey(folder, "--encrypt", "--catalog", files=1) as s:
+        write_tree(s.source, {"2024/00.fits": b"shorter"})
+        before, words = s.rescan_by_hand(), seed_words(s.api)
+        s.settle()
+        node = s.cluster.members[0]
+        node.stop()
+        node.arguments += config(folder, "[deal_preparation_worker]\nenabled = false")
+        s.api = node.restart().api
+        weir(s.api, "prep", "rescan", "survey")
+        s.write_catalog()
+        same(s.status()["state"], "active")
+        lose(s.cluster)
+        recover(s.cluster, words, "--data", folder / "new")
+        s.api = start_recovered(s.cluster, "new").api
+        same([s.status()[field] for field in ("state", "files", "bytes", "index")], ["completed", 1, 7, before["index"]])
+        s.check_files()
+
+
+def a_car_that_the_catalog_lacks_is_generated_again_after_a_recovery(folder: pathlib.Path) -> None:
+    """The recovery finds its piece with providers, and cannot take a plain index that the catalog does not name."""
+    with replicated_survey(folder, "--catalog", files=1) as s:
+        words = seed_words(s.api)
+        s.write_catalog()
+        write_tree(s.source, {"new": b"new"})
+        s.rescan_by_hand()
+        s.settle()
+        lose(s.cluster)
+        recover(s.cluster, words, "--data", folder / "new")
+        s.api = start_recovered(s.cluster, "new").api
+        same(s.status()["files"], 1)
+        same(s.rescan_by_hand()["state"], "completed")
+        s.check_files()
+
+
 def the_catalog_takes_the_terms_of_the_data_set(folder: pathlib.Path) -> None:
     """Its piece needs padding, which only the replication has approved."""
     with replicated_survey(folder, "--encrypt", "--catalog", files=1, replicate=("--criteria", "provider in (f01002)")) as s:
@@ -224,4 +260,5 @@ if __name__ == "__main__":
                excludes_are_saved_and_replaced, moves_are_matched_before_the_guard, the_source_moves,
                a_waiting_change_leaves_the_other_paths_safe, pruned_cars_wait_at_the_gate,
                whole_cars_are_bought_at_once_and_their_index_waits, a_replaced_index_is_no_data,
+               a_catalog_from_the_start_of_a_rescan_gives_the_scan_before, a_car_that_the_catalog_lacks_is_generated_again_after_a_recovery,
                the_catalog_takes_the_terms_of_the_data_set])
