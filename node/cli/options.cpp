@@ -40,6 +40,8 @@ result<std::vector<std::string>> long_options(const command& c, const std::strin
 status check_amount(std::string_view text) {
   if (text == "0" || text == "all")
     return {};
+  if (ascii_lower(text).ends_with("usdfc"))
+    return fail(errc::usage, "This amount must be in FIL. `weir warm budget` limits what is spent in USDFC.");
   if (!ascii_lower(text).ends_with("fil"))
     return fail(errc::usage, "An amount needs a unit, as in 2FIL or 500attoFIL.");
   WEIR_CHECK(token_amount::parse_fil(text));

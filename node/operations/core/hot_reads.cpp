@@ -18,6 +18,11 @@ result<ffs::cid_entry> find_cid(const records::reader& r, const instance_id& of,
 
 result<open_read> hot_read(const records::reader& r, const instance_id& of, const cid& id) {
   WEIR_TRY(auto entry, find_cid(r, of, id));
+  if (!entry.hot.enabled && entry.config.hot.enabled && !entry.config.hot.allow_unfreeze)
+    return fail(errc::precondition,
+                "The CID is not in hot storage. If its job has failed, as after a recovery, push a config with "
+                "hot.allowUnfreeze=true.",
+                id.text());
   if (!entry.hot.enabled)
     return fail(errc::precondition, "The CID is not in hot storage. Push a config that enables it.", id.text());
   return open_read{ffs::owner_of(of), {}, {}, read_from::local, std::move(entry.cid)};
