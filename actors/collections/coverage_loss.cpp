@@ -171,7 +171,7 @@ run_marks judge_coverage(run_marks marks, const coverage_survey& survey, const e
   const bool is_usual = (marks.heavy_runs & 1U) != 0 || std::popcount(marks.heavy_runs) >= 2;
   // Putting the files back replaces most of them too.
   const bool is_restored = spared.run != 0 && loss.files > 0 && spared.gone <= spared.files / 2;
-  if (is_restored)
+  if (is_restored && spared.gone <= loss.files / 10) // the rest may be ordinary edits
     loss.files = loss.of_files = 0;
   if (spared.run != 0)
     keep_only(loss.linked_folders, spared.lost_folders);

@@ -36,7 +36,8 @@ std::span<const condition_kind> condition_kinds() {
       {data_blocked, "data-blocked", warning, "Data cannot get its copies.",
        "Do what the message says. `weir explain NAME` has the details."},
       {data_stalled, "data-stalled", serious, "Data has made no progress towards its copies for three days.",
-       "`weir explain NAME` shows the attempts, and `weir deal show UUID` why one has failed."},
+       "`weir explain NAME` shows the attempts, and `weir deal show UUID` why one has failed. If none has, restart the "
+       "node."},
       {config_unmet, "config-unmet", serious, "A storage config lacks copies, and nothing makes them.",
        "Push the config again, with repair and renewal on."},
       {chain_unreachable, "chain-unreachable", warning, "Data waits for a chain that the node does not reach.",
@@ -60,12 +61,12 @@ std::span<const condition_kind> condition_kinds() {
        "Check the machine or the program that writes to it. If its rhythm has changed, its owner runs `weir collection "
        "set "
        "COLLECTION --expect-every DURATION`, or `never` if it has ended."},
-      {backup_stale, "backup-stale", warning, "A backup has had no new recoverable run for a week.",
+      {backup_stale, "backup-stale", warning, "A backup has had no new recoverable run for a week or more.",
        "Remove the cause that is shown with this. Without one, see `weir status COLLECTION`, and restart the node."},
       {backup_covers_less, "backup-covers-less", warning, "A backup covers less than it did.",
-       "Put the files back, or back up their new place with `weir backup DIR`. Once nothing is missing that you want, "
-       "run "
-       "`weir collection acknowledge COLLECTION`."},
+       "Put the files back, or back up their new place with `weir backup DIR`. `weir collection acknowledge "
+       "COLLECTION` "
+       "gives them up."},
       {paths_left_out, "paths-left-out", warning, "Some paths were left out of the last three runs.",
        "`weir status COLLECTION` lists the paths. Make them readable, or leave them out with --exclude."},
       {service_failing, "service-failing", warning, "A service of the node keeps failing.",

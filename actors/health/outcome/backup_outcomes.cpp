@@ -119,9 +119,19 @@ private:
     return {};
   }
 
+  /// Lost folders and replaced files are two conditions, so that one which stands does not silence the other.
+  status add_losses(const attention_item& subject, const coverage_loss& loss) {
+    auto of_folders = loss;
+    of_folders.files = 0;
+    if (loss.files > 0)
+      WEIR_CHECK(add_loss(subject, {loss.spared_run, loss.run, {}, {}, loss.files, loss.of_files}));
+    return loss.linked_folders.empty() && loss.mounted_folders.empty() ? status{} : add_loss(subject, of_folders);
+  }
+
   status add_loss(const attention_item& subject, const coverage_loss& loss) {
     WEIR_TRY(const auto spared, state_.find<sync_run>({collection_id{subject.subject}, ~loss.spared_run}));
     WEIR_TRY(auto made, owned_condition(state_, backup_covers_less, subject));
+    made.id += loss.files > 0 ? ":files" : "";
     made.problem = {errc::changed, loss_text(loss)};
     if (spared)
       made.problem.message += " The files as they were before are kept: `weir get " + subject.name + "@"
@@ -189,7 +199,7 @@ private:
              {{"collection", c.id.value, c.name, c.owner, {}, "weir collection ls"}}};
     WEIR_TRY(const auto marks, collections::marks_of(state_, c.id));
     if (marks.loss.is_open())
-      WEIR_CHECK(add_loss(b.subject, marks.loss));
+      WEIR_CHECK(add_losses(b.subject, marks.loss));
     const auto own = std::ranges::find_if(jobs_, [&c](const queue::queue_job& job) {
       const auto& s = job.settings;
       return s.kind == "folder" && s.no_watch && s.deletes && job.owner == c.owner && s.target == c.name

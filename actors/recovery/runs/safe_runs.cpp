@@ -1,6 +1,7 @@
 #include "actors/recovery/runs/safe_runs.hpp"
 
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 
 #include <algorithm>
@@ -192,7 +193,7 @@ result<std::string> run_judge::describe_shortfall(const std::vector<unsafe_share
   if (!found.recoverable || (found.safe && found.safe->number == found.recoverable->number))
     return std::string{};
   std::uint32_t missing = 0, wanted = 0;
-  bool is_blocked = false;
+  bool is_blocked = is_node_paused(state_);
   problem risk;
   for (const auto& each : shares) {
     WEIR_TRY(const auto count, proven_.of_content(each.sample));

@@ -78,8 +78,10 @@ std::vector<command> collection_version_commands() {
       api_command("collection rm-version COLLECTION PATH VERSION", "entries.removeVersion",
                   "photos 2026/beach.jpg 00068a1c2f3b4400", remove_one_version, {dry_run_option}),
       api_command("collection prune COLLECTION", "collections.prune", "photos --dry-run", with_printer(print_pruned)),
-      api_command("collection acknowledge COLLECTION", "collections.acknowledge", "home",
-                  as_line("The backup's present extent is accepted. Its earlier versions expire by its rule.")),
+      api_command(
+          "collection acknowledge COLLECTION", "collections.acknowledge", "home",
+          as_line(
+              "The backup's present extent is accepted. The earlier versions whose time has passed are removed now.")),
       api_command("collection lock COLLECTION PATH", "entries.change path tags mode=lockMode until=lockedUntil",
                   "records 2026.pdf --mode compliance --until 2036-01-01", change_version_lock,
                   {{"no-legal-hold", "", "lift the legal hold", false, {}, not_sent}})

@@ -15,6 +15,7 @@ namespace chosen_runs {
 /// In milliseconds. `ended` is 0 for a run that is unfinished.
 struct run_times {
   std::int64_t started = 0, ended = 0;
+  bool is_thinned = false;
   bool is_ended_by(std::int64_t time) const { return ended != 0 && ended <= time; }
 };
 
@@ -28,7 +29,7 @@ std::vector<run_times> read_runs(context& c, const resolved_name& name) {
   const auto path = name.path.empty() ? "" : name.path + "/";
   const auto take = [&](const json::value& run) {
     if (const auto& folder = run["folder"].text; path.starts_with(folder) || folder.starts_with(path))
-      runs.push_back({run["started"].i64().value_or(0), run["ended"].i64().value_or(0)});
+      runs.push_back({run["started"].i64().value_or(0), run["ended"].i64().value_or(0), run["thinned"].boolean()});
     return true;
   };
   return name.kind == "collection" && c.node().each(name.route() + "/runs", {}, take) ? runs : std::vector<run_times>{};
@@ -86,6 +87,9 @@ void note_chosen_run(context& c, const resolved_name& name) {
   const auto runs = read_runs(c, name);
   if (const auto chosen = run_text(runs, time); !chosen.empty())
     c.note("note: using " + chosen + ".");
+  if (const auto run = std::ranges::find_if(runs, [time](const run_times& each) { return each.started <= time; });
+      run != runs.end() && run->is_thinned)
+    c.note("warning: the retention rule has removed some versions of that run, so files may be missing.");
   if (name.answer.has("selector"))
     note_own_day(c, name, runs, time);
 }

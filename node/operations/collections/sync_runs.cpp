@@ -148,7 +148,7 @@ operations table() {
                                            {.description = "A run that has ended stays as it is."}),
       define<collections::acknowledge_loss_request>(
           "collections.acknowledge", "POST /collections/{id}/acknowledge", allow::writer,
-          "Accept that a backup covers less than it did.",
+          "Accept that a backup covers less than it did. The versions that only this has kept are removed.",
           {.description = "It ends the warning `backup-covers-less`, and the retention rule applies to the run before "
                           "the loss again."}),
   };

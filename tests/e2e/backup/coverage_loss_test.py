@@ -84,6 +84,24 @@ def the_run_before_the_first_loss_is_spared_until_it_is_acknowledged(folder: pat
         same(b.warning(), "")
         eventually(lambda: weir(b.node.api, "snapshots", "home")[0]["thinned"], "the first run to be pruned")
         same(b.run(), "")
+        thinned = subprocess.run([WEIR, "get", re.search(r"`weir get (\S+) -o", message)[1], "-o", folder / "rest", "--api", b.node.api.base],
+                                 capture_output=True, text=True, timeout=DEADLINE, check=False)
+        check("has removed some versions of that run" in thinned.stderr, f"{thinned}")
+
+
+def a_second_loss_has_its_own_warning_until_nearly_all_is_back(folder: pathlib.Path) -> None:
+    with backup_in(folder) as b:
+        def warnings() -> list[str]:
+            return [each["id"] for each in b.conditions() if each["code"] == "backup-covers-less"]
+        b.move_out("Pictures")
+        b.run()
+        of_link = warnings()
+        b.run(generation("encrypted"))
+        check(len(of_link) == 1 and set(of_link) < set(warnings()), f"{warnings()}")
+        (b.source / "Pictures").unlink()
+        shutil.copytree(folder / "Pictures", b.source / "Pictures")
+        check("overwritten 30" in b.run(generation("first", 20)), "a third of the files is still overwritten")
+        same(b.run(generation("first", 28)), "")
 
 
 def the_command_of_the_warning_restores_the_files_and_that_ends_it(folder: pathlib.Path) -> None:
@@ -153,4 +171,4 @@ if __name__ == "__main__":
     run_tests([a_folder_that_became_a_link_warns_until_it_is_back, the_run_before_the_first_loss_is_spared_until_it_is_acknowledged,
                the_command_of_the_warning_restores_the_files_and_that_ends_it, moves_excludes_and_allowed_deletions_do_not_count,
                a_folder_that_always_changes_warns_once, a_run_that_was_interrupted_hides_nothing,
-               a_folder_that_became_a_mount_point_warns])
+               a_folder_that_became_a_mount_point_warns, a_second_loss_has_its_own_warning_until_nearly_all_is_back])
