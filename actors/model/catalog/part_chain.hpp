@@ -17,6 +17,8 @@ struct known_part : earlier_part {
   problem read_problem{};      ///< of the last read-back
   epoch kept_until = no_epoch; ///< the last end of an active deal that the words can find; `open_end` for a warm copy
   epoch paid_until = no_epoch; ///< the same with the deals that are not active yet
+  /// The time of its records. After a clock that was ahead, the journal and with it `part.time` stay in the future.
+  unix_ms as_of{};
 
   bool is_of_base() const { return part.is_base() || part.segment > 0; }
 };

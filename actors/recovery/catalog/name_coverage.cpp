@@ -83,7 +83,7 @@ name_coverage::name_coverage(const records::record_store& store, const records::
   uses_lists_ = reach.uses_lists;
   if (reach.through == revision{} || review.retrievable.empty())
     return;
-  through_time_ = review.retrievable.back().part.time;
+  through_time_ = review.retrievable.back().as_of;
   if (review.is_chain_retrievable())
     unchanged_until_ = std::max(through_, review.unchanged_until);
 }

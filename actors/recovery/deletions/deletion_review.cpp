@@ -181,7 +181,7 @@ result<unix_ms> first_overtaken_time(const records::reader& state, const collect
                                      const catalog_review& catalog, unix_ms limit) {
   if (catalog.is_up_to_date())
     return limit;
-  const auto in_catalog_before = catalog.retrievable.empty() ? unix_ms{} : catalog.retrievable.back().part.time;
+  const auto in_catalog_before = catalog.retrievable.empty() ? unix_ms{} : catalog.retrievable.back().as_of;
   auto first_staying = limit;
   result<bool> is_overtaken{false};
   const auto visit = [&](const stored<held_deletion>& row) {

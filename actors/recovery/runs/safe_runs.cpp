@@ -120,7 +120,7 @@ std::vector<sync_run> run_judge::runs_in_catalog(const std::vector<candidate>& c
   for (const auto& [run, recorded_at] : candidates)
     if (recorded_at <= coverage_->through()
         || (is_inherited && recorded_at <= survey.state->value.recovered_at
-            && first_ends.at(first_equal_run(run)) <= chain.back().part.time))
+            && first_ends.at(first_equal_run(run)) <= chain.back().as_of))
       runs.push_back(run);
   return runs;
 }

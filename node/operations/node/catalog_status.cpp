@@ -23,7 +23,7 @@ recovery_check check_catalog(const catalog_review& r, std::optional<unix_ms> kep
   const auto unreadable = std::ranges::find_if(r.current, [](const auto& p) { return p.read_problem.any(); });
   recovery_check check{"catalog", "warning", "No part of the catalog is recoverable from the seed words yet.", {}};
   if (!r.retrievable.empty())
-    check.detail = "Recoverable as of " + time_text(r.retrievable.back().part.time.value / 1000) + ".";
+    check.detail = "Recoverable as of " + time_text(r.retrievable.back().as_of.value / 1000) + ".";
   if (!r.settings.catalog) {
     check.detail = r.retrievable.empty() ? "The catalog is off, so the seed words do not recover names or settings."
                                          : "The catalog is off. " + check.detail;
@@ -91,7 +91,7 @@ catalog_view view_of_catalog(const catalog_review& r, const chain_evidence& chai
   catalog_view view;
   view.enabled = r.settings.catalog;
   if (!r.retrievable.empty())
-    view.recoverable_as_of = r.retrievable.back().part.time;
+    view.recoverable_as_of = r.retrievable.back().as_of;
   view.up_to_date = r.is_up_to_date();
   view.interval = r.settings.catalog_interval;
   for (const auto& p : r.retrievable)
