@@ -25,6 +25,7 @@ To get the files back with Weir:
 
     weir recover --vault THIS_FOLDER < words.txt
     weir node
+    weir ls
     weir get NAME -o OUTPUT
 
 If the node had a network and should go on using it, add --chain URL to the first command.
@@ -32,6 +33,8 @@ If the node had a network and should go on using it, add --chain URL to the firs
 To get them back without Weir, install Python 3, age and zstd, and run:
 
     python3 rescue.py pieces OUTPUT < words.txt
+
+The files of a backup are then in OUTPUT/local/collections/NAME.
 
 pieces/ has the data, as Filecoin pieces. catalog/ has the node's records, as age files.
 )";

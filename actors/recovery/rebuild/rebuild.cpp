@@ -320,6 +320,7 @@ result<rebuilt_node> rebuild(const std::string& words, const sources& from, cons
     WEIR_TRY(const auto keys, keys_from_words(words));
     WEIR_CHECK(list_vault(watched.vaults[i], i, keys, options.at));
   }
+  drop_older_copies(watched.vaults, from.progress);
   if (!watched.vaults.empty())
     watched.providers = link_with_vaults(from.providers, watched.vaults);
   watched.list_warm_sets = [&](const eth_address& of) {

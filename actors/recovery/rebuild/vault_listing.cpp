@@ -89,6 +89,22 @@ status list_vault(found_vault& vault, std::size_t index, const seed_keys& keys, 
   return at.value != 0 ? drop_later_pieces(vault, keys) : status{};
 }
 
+void drop_older_copies(std::vector<found_vault>& vaults, const std::function<void(const std::string&)>& progress) {
+  const auto newest_part = [](const found_vault& v) { return v.chain.empty() ? 0 : v.chain.back().file.number; };
+  std::vector<found_vault> kept;
+  for (auto& vault : vaults) {
+    const auto twin = std::ranges::find(kept, vault.id, &found_vault::id);
+    if (twin == kept.end()) {
+      kept.push_back(std::move(vault));
+      continue;
+    }
+    if (newest_part(vault) > newest_part(*twin))
+      std::swap(vault, *twin);
+    progress("Leaving out " + vault.place + ", which is a copy of " + twin->place + " and has nothing newer");
+  }
+  vaults = std::move(kept);
+}
+
 provider_link link_with_vaults(provider_link providers, std::vector<found_vault> vaults) {
   const auto all = std::make_shared<const std::vector<found_vault>>(std::move(vaults));
   providers.fetch = [all, others = std::move(providers.fetch)](const fetch_range& range,

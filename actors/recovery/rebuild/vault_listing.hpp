@@ -5,6 +5,7 @@
 #include "actors/recovery/vaults/vault_catalog.hpp"
 #include "actors/store/piece_reader/provider_link.hpp"
 
+#include <functional>
 #include <map>
 #include <memory>
 #include <string>
@@ -30,6 +31,9 @@ struct found_vault {
 /// With a time `at`, it takes the newest catalog up to then, and only the pieces that this knows. errc::not_found for a
 /// place that has no vault; errc::forbidden if the keys do not open it.
 status list_vault(found_vault& vault, std::size_t index, const seed_keys& keys, unix_ms at);
+
+/// Of several copies of one vault, keeps the one with the newest catalog. The records have one place for each vault.
+void drop_older_copies(std::vector<found_vault>& vaults, const std::function<void(const std::string&)>& progress);
 
 /// Serves the ranges of the vaults, and passes the others on. `providers` may be empty.
 provider_link link_with_vaults(provider_link providers, std::vector<found_vault> vaults);

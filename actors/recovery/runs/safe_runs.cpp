@@ -243,7 +243,9 @@ result<run_safety> run_judge::judge(const collection_id& id, const std::string& 
   for (auto& each : candidates)
     each.recorded_at = recorded_at.at(first_equal_run(each.run));
   WEIR_CHECK(read_catalog());
-  if (!catalog_.settings.catalog)
+  if (relies_on_vaults_)
+    found.obstacle = "The node has no network, so only its vaults bring a run back.";
+  else if (!catalog_.settings.catalog)
     found.obstacle = "The catalog is off, so the seed words bring back no run. Start the node once with --catalog.";
   else if (find_rival(catalog_.survey, catalog_.retrievable) != nullptr)
     found.obstacle = "A recovery may take the history of another node.";

@@ -24,9 +24,11 @@ class run_judge {
 public:
   /// The references must outlive the judge. `read_due` is that of the assessor's `chain_evidence`.
   run_judge(const records::record_store& store, const records::reader& state, const archive_context& archive,
-            assessor& assess, epoch read_due, const std::atomic<bool>& stopping)
+            assessor& assess, epoch read_due, const std::atomic<bool>& stopping, bool relies_on_vaults = false)
       : store_{store}, state_{state}, archive_{archive}, assess_{assess}, stopping_{stopping},
-        proven_{state, copy_stage::active, read_due}, added_{state, copy_stage::activated, read_due} {}
+        relies_on_vaults_{relies_on_vaults}, proven_{state, copy_stage::active, read_due}, added_{state,
+                                                                                                  copy_stage::activated,
+                                                                                                  read_due} {}
   run_judge(const run_judge&) = delete;
   run_judge& operator=(const run_judge&) = delete;
 
@@ -72,6 +74,7 @@ private:
   const archive_context& archive_;
   assessor& assess_;
   const std::atomic<bool>& stopping_;
+  bool relies_on_vaults_; ///< the node has vaults and no network
   copy_counter proven_, added_;
   catalog_review catalog_; ///< only its settings, its survey and its retrievable chain
   std::optional<name_coverage> coverage_;

@@ -107,6 +107,9 @@ status check_vault_folder(const fs::path& folder) {
   const bool exists = fs::exists(folder, code);
   if (!check_outside_data_folders(exists ? folder : folder.parent_path()))
     return fail(errc::invalid_argument, "A vault cannot be inside the data folder of a node.", folder.string());
+  for (auto above = folder.parent_path(); above.has_relative_path(); above = above.parent_path())
+    if (is_vault_folder(above.string()))
+      return fail(errc::invalid_argument, "A vault cannot be inside another vault.", folder.string());
   if (exists && !fs::is_directory(folder, code))
     return fail(errc::invalid_argument, "A vault's place must be a folder.", folder.string());
   if (!exists || fs::exists(folder / mark_file, code) || !list_parts(*open_folder_vault(folder)).value_or({}).empty())

@@ -1,5 +1,6 @@
 #include "node/operations/collections/safe_runs.hpp"
 
+#include "actors/model/vaults/vault_records.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/core/evidence.hpp"
@@ -68,8 +69,13 @@ result<moment_safety> judge_moment(const context& c, const moment_request& q) {
 } // namespace
 
 recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess) {
-  return {*c.node->commits.records, state, *c.node->actors.archive, assess, evidence_for(c).read_due,
-          *c.node->actors.stopping};
+  return {*c.node->commits.records,
+          state,
+          *c.node->actors.archive,
+          assess,
+          evidence_for(c).read_due,
+          *c.node->actors.stopping,
+          !c.node->has_network() && vaults::has_vaults(state)};
 }
 
 task<recovery::run_safety> get_run_safety(const context& c, const run_safety_request& q) {

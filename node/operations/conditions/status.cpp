@@ -2,6 +2,7 @@
 #include "actors/health/alert_test.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/policy/policy.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/wallet/requests.hpp"
 #include "actors/model/warm/funds_moves.hpp"
 #include "actors/model/warm/requests.hpp"
@@ -157,6 +158,8 @@ task<std::optional<next_step>> find_funding_step(context c, warm::account_record
 task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
   using step = std::optional<next_step>;
   constexpr std::chrono::seconds balance_timeout{3};
+  if (!c.node->has_network() && vaults::has_vaults(*c.newest()))
+    co_return step{};
   if (!c.node->has_network())
     co_return step{{"chain", "Connect the node to a chain. Until then, its data is only on this machine.",
                     "weir node --chain URL"}};

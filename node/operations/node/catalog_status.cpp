@@ -1,6 +1,8 @@
 #include "node/operations/node/catalog_status.hpp"
 
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/gate/paused_node.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "messages/types/times.hpp"
@@ -134,14 +136,19 @@ task<catalog_view> read_catalog_status(const context& c, const no_request&) {
   const auto& actors = c.node->actors;
   return c.run_blocking(
       pool_lane::read,
-      [store = c.node->commits.records, archive = actors.archive, stopping = actors.stopping,
-       chain = evidence_for(c)]() -> result<catalog_view> {
+      [store = c.node->commits.records, archive = actors.archive, stopping = actors.stopping, chain = evidence_for(c),
+       has_network = c.node->has_network()]() -> result<catalog_view> {
         WEIR_TRY(const auto review, recovery::review_catalog(*store, *archive, *stopping));
         auto view = view_of_catalog(review, chain);
+        if (!has_network && review.retrievable.empty() && vaults::has_vaults(*store->snapshot()))
+          view.checks.front() = {
+              "catalog", "skipped", "The node has no network, so only its vaults have a catalog.", {}};
         WEIR_TRY(const auto pause, store->snapshot()->find<cluster::payment_pause>(cluster::payment_pause::key));
         if (pause)
           view.checks.push_back({"payments", "warning", "Payments are paused, so nothing is repaired or renewed.",
-                                 "Make sure that the old node is off, and run `weir resume`."});
+                                 is_node_read_only(*store->snapshot())
+                                     ? read_only_node
+                                     : "Make sure that the old node is off, and run `weir resume`."});
         return view;
       });
 }

@@ -47,6 +47,7 @@ def a_vault_and_the_words_bring_back_every_version(folder: pathlib.Path) -> None
         next_night(home, folder, 2)
         shown = home.call("status").stdout
         check("main: complete up to run 2 of files" in shown and "seen " in shown and "not checked yet" in shown, shown)
+        check("only its vaults bring a run back" in shown and "Warning" not in shown and "only on this machine" not in shown, shown)
         same(home.run("status")["verdict"], "in-progress")
         home.refuses("required deals are active", "offload", NAME)
         before = digests_of(vault)
@@ -62,6 +63,7 @@ def a_vault_and_the_words_bring_back_every_version(folder: pathlib.Path) -> None
         same(new.download(f"{NAME}@previous"), first)
         check(not any((new.node.folder / "pieces").glob("*.plain")), "a read took room on the disk")
         same(new.run("status")["verdict"], "at-risk")
+        same([name for name, each in new.conditions().items() if each["severity"] == "serious"], [])
         same(new.sync(expect=1)["state"], "read-only")
         same(digests_of(vault), before)
         new.run("resume")
@@ -128,12 +130,23 @@ def a_copied_back_data_folder_does_not_overwrite_its_vault(folder: pathlib.Path)
         same(digests_of(folder / "vault"), before)
 
 
+def an_old_copy_of_a_vault_hides_nothing(folder: pathlib.Path) -> None:
+    vault = folder / "vault"
+    with backed_up(folder, vault) as home:
+        home.sync()
+        old = shutil.copytree(vault, folder / "old")
+        next_night(home, folder, 2)
+    with recovered(folder, home.words, "--vault", old, "--vault", vault) as (new, report):
+        same(worries(report), [])
+        same(new.download(), tree_of(folder / "source"))
+
+
 def wrong_places_and_words_are_refused(folder: pathlib.Path) -> None:
     vault, full = folder / "vault", folder / "full"
     write_tree(full, {"mine": b"mine"})
     with backed_up(folder, vault) as home, computer(folder) as other:
         for text, name, place in (("other files", "a", full), ("does not exist", "a", folder / "no/disk"),
-                                  ("must be a folder", "a", full / "mine"),
+                                  ("must be a folder", "a", full / "mine"), ("inside another vault", "a", vault / "pieces/x"),
                                   ("inside the data folder", "a", home.node.folder / "vault"), ("This is the vault main", "a", vault),
                                   ("has this name", "main", folder / "new"), ("1 to 32 letters", "a/b", folder / "new"),
                                   ("[dataset_s3]", "a", "s3://bucket/prefix"), ("absolute path", "a", "ftp://host/folder")):
@@ -252,7 +265,8 @@ def init_offers_a_vault_without_a_network(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([a_vault_and_the_words_bring_back_every_version, an_earlier_catalog_is_from_before_the_ransomware,
+    run_tests([an_old_copy_of_a_vault_hides_nothing,
+               a_vault_and_the_words_bring_back_every_version, an_earlier_catalog_is_from_before_the_ransomware,
                an_old_vault_hides_and_erases_nothing_in_a_newer_one, a_copied_back_data_folder_does_not_overwrite_its_vault,
                wrong_places_and_words_are_refused, damaged_files_are_named_and_written_again, a_full_disk_warns_and_keeps_its_run,
                plain_pieces_need_permission, a_backup_leaves_a_vault_out_and_rescue_reads_it, a_vault_on_real_exfat,
