@@ -290,7 +290,7 @@ interface CollectionsApi @0xf3757a9723f89f9c {
   # End a user's access, and the S3 keys that she has made for it.
   # `collections.revoke`. For a user and the operator.
   acknowledge @23 (request :CollectionsAcknowledgeRequest);
-  # Accept that a backup covers less than it did. It ends the warning `backup-covers-less`, and the retention rule applies to the run before the loss again.
+  # Accept that a backup covers less than it did. The versions that only this has kept are removed. It ends the warning `backup-covers-less`, and the retention rule applies to the run before the loss again.
   # `collections.acknowledge`. For any caller. An FFS token needs the scope `store`.
 }
 

@@ -306,7 +306,7 @@ public:
   template <class Fill = no_parameters>
   auto collections_end_run(Fill fill = {}) { return call(api().getCollections().endRunRequest(), fill); }
 
-  /// Accept that a backup covers less than it did.
+  /// Accept that a backup covers less than it did. The versions that only this has kept are removed.
   template <class Fill = no_parameters>
   auto collections_acknowledge(Fill fill = {}) { return call(api().getCollections().acknowledgeRequest(), fill); }
 
