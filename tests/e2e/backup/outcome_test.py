@@ -224,6 +224,7 @@ def one_start_with_a_wrong_clock_stops_and_misorders_nothing(folder: pathlib.Pat
         home.check_quiet()
         runs = list(reversed(home.get("/collections/docs/runs")["items"]))
         check([run["ended"] for run in runs] == sorted(run["ended"] for run in runs), f"{runs}")
+        check(home.get("/catalog")["recoverableAsOf"] < runs[-1]["ended"] + 7 * 86_400_000, "the catalog is dated in the future")
         home.run("get", "docs@whole", "-o", folder / "back")
         same(sorted(each.name for each in (folder / "back").iterdir()), ["diary", "new"])
         same((folder / "back/diary").read_text(), (home.home / "docs/diary").read_text())
