@@ -11,7 +11,7 @@ from collections.abc import Callable, Iterator
 from support.checks import same
 from support.cluster.fixture import Cluster
 from support.datasets.node import snapshot
-from support.harness import Api, check, weir, write_tree
+from support.harness import Api, Failure, check, weir, write_tree
 from support.node.jobs import run_job
 from support.polling import eventually
 from support.recovery.steps import market_deals
@@ -46,7 +46,9 @@ class Survey:
         self.step = step  # the epochs that pass between two checks of the deals
 
     def define_job(self, *options: object) -> None:
+        """Waits for the run that a new job starts at once, which would otherwise take a part of the next night's changes."""
         weir(self.api, "queue", "set", "survey", "--kind", "rescan", "--source", "survey", "--every", "300d", *options)
+        eventually(lambda: any(run["state"] != "running" for run in self.api.get("/api/v1/queue/jobs/survey/runs")["items"]), "the first run")
 
     def status(self) -> Json:
         return self.api.get("/api/v1/datasets/survey")
@@ -84,7 +86,12 @@ class Survey:
         eventually(is_safe, "the deals", interval=0.05)
 
     def advance_until(self, probe: Callable[[], object], what: str) -> None:
-        eventually(lambda: self.advance() or probe(), what, interval=0.05)
+        try:
+            eventually(lambda: self.advance() or probe(), what, interval=0.05)
+        except Failure as failure:
+            pending = [{name: deal[name] for name in ("state", "provider", "piece", "createdAt", "problem")}
+                       for state in PENDING for deal in self.api.get("/api/v1/deals", state=state)["items"]]
+            raise Failure(f"{failure}; head {self.head()}; {pending}; {self.api.get('/api/v1/replications/survey')}") from None
 
     def await_cars(self) -> None:
         """Moves the chain until every CAR that does not wait has its deals."""
