@@ -235,7 +235,7 @@ def a_car_that_the_catalog_lacks_is_generated_again_after_a_recovery(folder: pat
     with replicated_survey(folder, "--catalog", files=1) as s:
         words = seed_words(s.api)
         s.write_catalog()
-        write_tree(s.source, {"new": b"new"})
+        s.add_whole_car(0)  # it needs no padding, so it gives the same piece at once
         s.rescan_by_hand()
         s.settle()
         lose(s.cluster)

@@ -99,6 +99,7 @@ def a_tenant_has_its_own_costs_and_budget(folder: pathlib.Path) -> None:
             return node.get(f"/ffs/instances/{instance}?usage=1")["warm"]
         same(spending(other), {"used": "0", "limit": str(USDFC)})
         node.run("warm", "budget", "0.000000001USDFC", "--owner", f"ffs/{poor}")
+        check("`weir warm budget`" in text_of(node, "ffs", "limit", "poor", "--spend", "1USDFC"), "the error names no fix")
         push(node, poor, "refused")
         cid = push(node, other, "film", "--set", "cold.maxPrice=1", "--set", 'cold.trustedMiners=["f01000"]')
         node.until(lambda: node.run("ffs", "cid", cid, "--instance", other)["verdict"] == "safe", "safety", 4 * DAY, 4 * HOUR)
