@@ -84,7 +84,8 @@ def the_run_before_the_first_loss_is_spared_until_it_is_acknowledged(folder: pat
         same(b.warning(), "")
         eventually(lambda: weir(b.node.api, "snapshots", "home")[0]["thinned"], "the first run to be pruned")
         same(b.run(), "")
-        thinned = subprocess.run([WEIR, "get", re.search(r"`weir get (\S+) -o", message)[1], "-o", folder / "rest", "--api", b.node.api.base],
+        spared = re.search(r"`weir get (\S+) -o", message)[1]
+        thinned = subprocess.run([WEIR, "get", spared, "-o", folder / "rest", "--api", b.node.api.base],
                                  capture_output=True, text=True, timeout=DEADLINE, check=False)
         check("has removed some versions of that run" in thinned.stderr, f"{thinned}")
 

@@ -48,7 +48,8 @@ class Survey:
     def define_job(self, *options: object) -> None:
         """Waits for the run that a new job starts at once, which would otherwise take a part of the next night's changes."""
         weir(self.api, "queue", "set", "survey", "--kind", "rescan", "--source", "survey", "--every", "300d", *options)
-        eventually(lambda: any(run["state"] != "running" for run in self.api.get("/api/v1/queue/jobs/survey/runs")["items"]), "the first run")
+        runs = "/api/v1/queue/jobs/survey/runs"
+        eventually(lambda: any(run["state"] != "running" for run in self.api.get(runs)["items"]), "the first run")
 
     def status(self) -> Json:
         return self.api.get("/api/v1/datasets/survey")
