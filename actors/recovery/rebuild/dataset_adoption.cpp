@@ -282,6 +282,7 @@ private:
       return {};
     WEIR_TRY(const auto generations, datasets::generations_of(staged_.state(), set.id));
     std::vector<datasets::catalog_car> cars;
+    cars.reserve(generations.size() + 1);
     for (const auto& [g, written] : generations)
       cars.push_back({g.scan, g.manifest, g.root, g.piece, g.piece_size});
     if (const datasets::catalog_car paths{set.path_list_scan, set.path_list}; !paths.manifest.empty())

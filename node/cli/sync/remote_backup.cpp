@@ -1,6 +1,7 @@
 #include "node/cli/sync/remote_backup.hpp"
 
 #include "actors/model/queue/daily_time.hpp"
+#include "actors/support/service/task.hpp"
 #include "adapters/json/build.hpp"
 #include "messages/types/arrival_rhythm.hpp"
 #include "node/cli/commands/api_command.hpp"
