@@ -49,7 +49,10 @@ bool has_passed_retrieval_check(const deal& d) {
 result<known_part> examine_part(const records::reader& state, const piece& p, const catalog_survey& survey) {
   constexpr std::int64_t day_ms = epochs_per_day * epoch_seconds * 1000;
   known_part known{{p.cid, p.catalog, {}}, p.copies};
-  known.as_of = p.created.value != 0 && p.catalog.time.value > p.created.value + day_ms ? p.created : p.catalog.time;
+  // The piece of an inherited part is dated by the machine of the recovery.
+  const bool is_own = survey.state && p.catalog.lineage == survey.state->value.lineage;
+  known.as_of =
+      is_own && p.created.value != 0 && p.catalog.time.value > p.created.value + day_ms ? p.created : p.catalog.time;
   WEIR_TRY(const bool is_marker, holds_only_a_marker(state, p));
   if (is_marker && p.providers.is_warm() && p.copies >= default_warm_copies) // it never gets more
     known.copies = std::max(p.copies, default_copies);
