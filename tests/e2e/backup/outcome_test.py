@@ -90,7 +90,8 @@ def stall(home: Home, service: str) -> None:
         newest, idle_days = max(newest, now := home.number_of("recoverable")), 0 if now > newest else idle_days + 1
         check(home.day - first_day <= 12, f"{service} does nothing, and there is no condition: {home.runs()}")
         check(idle_days < 8 or "backup-stale" in home.warnings(), f"{service}: no condition after {idle_days} days")
-    check(home.day - first_day >= 7, f"{service}: the condition came after {home.day - first_day} days")
+    # The mark need not have moved on the last two days before the stall.
+    check(home.day - first_day >= 5, f"{service}: the condition came after {home.day - first_day} days")
     same(home.warnings()["backup-stale"]["severity"], "warning")
 
 
