@@ -1,6 +1,7 @@
 """Large files that change from night to night, on a node or a cluster with data reduction."""
 import contextlib
 import hashlib
+import itertools
 import pathlib
 import random
 from collections.abc import Callable, Iterator
@@ -29,6 +30,11 @@ def start_members(cluster: Cluster, name: str, count: int, options: tuple[object
     for number in range(1, count):
         cluster.add(*options, name=f"{name}-{number}")
     return cluster.members[0]
+
+
+def short_steps() -> Iterator[int]:
+    """Epochs to pass while copies are sent. A transfer that a long step has cut off is repeated only hours later, so they grow."""
+    return itertools.chain([2] * 20, itertools.repeat(HOUR // 4))
 
 
 class LargeFiles(Days):
@@ -100,12 +106,14 @@ class LargeFiles(Days):
         return any(self.api.get("/api/v1/deals", state=state)["items"] for state in ("intended", "proposed"))
 
     def pass_until(self, probe: Callable[[], Any], what: str, step: int = 12 * HOUR) -> Any:
-        return eventually(lambda: probe() or self.advance(2 if self.is_sending() else step), what)
+        steps = short_steps()
+        return eventually(lambda: probe() or self.advance(next(steps) if self.is_sending() else step), what)
 
     def send(self) -> None:
         """Packs what waits, and lets its copies reach the chain. They have no proof yet."""
         self.store_waiting_data()
-        eventually(lambda: not self.is_sending() or self.advance(2), "the copies")
+        steps = short_steps()
+        eventually(lambda: not self.is_sending() or self.advance(next(steps)), "the copies")
 
     def await_safe(self) -> None:
         def is_safe() -> bool:
