@@ -338,12 +338,12 @@ task<local_sink::file_outcome> local_sink::stream(planned_file& f, upload_listen
 
 /// Waits for the room of `size` bytes if `why` says that it will come, and otherwise ends with that error. The log and
 /// the condition `data-waiting` say what the job waits for.
-task<nothing> local_sink::wait_for_room(error why, std::uint64_t size) {
+task<nothing> local_sink::wait_for_room(error why, std::uint64_t size, bool is_stored) {
   if (!is_disk_wait(why) || run_.is_stopping())
     co_return why;
   if (std::exchange(logged_wait_, why.message) != why.message)
     spdlog::info("Job {} waits. {}", run_.job.name, why.message);
-  const await_upload_room request{size, run_.cancelled};
+  const await_upload_room request{size, run_.cancelled, is_stored};
   WEIR_AWAIT(const bool has_waited, ask(request));
   if (!has_waited) // the file has grown, or competes with another upload
     WEIR_AWAIT_CHECK(delay(run_.self, run_.d.commits.timer, std::chrono::milliseconds{250}));

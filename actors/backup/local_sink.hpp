@@ -47,7 +47,7 @@ private:
   bool can_use_stretches(const planned_file& f) const;
   bool has_stretches(const planned_file& f) const;
   task<nothing> store_in_stretches(planned_file& f, upload_listener& listener);
-  task<nothing> wait_for_room(error why, std::uint64_t size);
+  task<nothing> wait_for_room(error why, std::uint64_t size, bool is_stored = false);
   void finish(const planned_file& f, const status& stored, upload_listener& listener);
 
   job_run& run_;

@@ -35,7 +35,7 @@ task<nothing> local_sink::store_in_stretches(planned_file& f, upload_listener& l
                   *run_.services.stretches,
                   listener,
                   [this] { return run_.is_stopping(); },
-                  [this](error why, std::uint64_t size) { return wait_for_room(std::move(why), size); },
+                  std::bind_front(&local_sink::wait_for_room, this),
                   [this, &f] { return object_of(f).entry; }};
   oversized_file file{std::move(job), std::move(settings), f, std::move(chunker)};
   WEIR_AWAIT_RESULT(const auto stored, file.store());

@@ -75,7 +75,10 @@ private:
 
   task<bool> on_await_upload(const request_context& /* c */, const await_upload_room& request) {
     const std::function<status()> check = [this, request] {
-      return request.cancelled && *request.cancelled ? status{} : disk().check_upload(request.size);
+      if (request.cancelled && *request.cancelled)
+        return status{};
+      return request.is_stored ? to_status(disk().reserve(disk_use::packing, request.size))
+                               : disk().check_upload(request.size);
     };
     if (!must_wait(check()))
       co_return false;

@@ -219,7 +219,7 @@ task<nothing> oversized_file::append(const file_block& block) {
     if (is_disk_wait(room.error())) {
       may_repeat_ = true;
       file_.is_retry = false; // a read of days is not stored as a busy version
-      WEIR_AWAIT_CHECK(job_.wait_for_room(room.error(), 2 * block.size));
+      WEIR_AWAIT_CHECK(job_.wait_for_room(room.error(), 2 * block.size, false));
     } else if (writer_->size() > 0) { // something else has taken the disk, but a shorter stretch fits
       WEIR_AWAIT_CHECK(seal_stretch({}));
     } else {
@@ -269,7 +269,9 @@ task<std::vector<placement>> oversized_file::await_pieces(content_id id) {
     has_tried = packed.ok();
     if (!packed && (!stretching::is_delay(packed.error()) || job_.is_stopping()))
       co_return packed.error();
-    if (!packed)
+    if (!packed && is_disk_wait(packed.error()))
+      WEIR_AWAIT_CHECK(job_.wait_for_room(packed.error(), waiting.value.dag_size, true));
+    else if (!packed && packed.error().code == errc::overloaded) // the service has too many requests
       WEIR_AWAIT_CHECK(delay(job_.self, job_.d.commits.timer, stretching::packing_retry_delay));
   }
   WEIR_CO_TRY(const auto found, job_.d.look()->get<content>(id));

@@ -22,8 +22,8 @@ struct stretch_job {
   const stretch_parts& parts;
   folder_sync::upload_listener& listener;
   std::function<bool()> is_stopping;
-  /// Waits for the room of so many bytes, which the error says will come.
-  std::function<task<nothing>(error, std::uint64_t)> wait_for_room;
+  /// Waits for the room of so many bytes, which the error says will come. With `is_stored`, only for their packing.
+  std::function<task<nothing>(error, std::uint64_t, bool is_stored)> wait_for_room;
   /// The entry of the file, as it was when it was read.
   std::function<collection_entry()> entry;
 };

@@ -30,6 +30,7 @@ struct await_upload_room {
   using response = bool;
   std::uint64_t size = 0;
   std::shared_ptr<const std::atomic<bool>> cancelled{};
+  bool is_stored = false; ///< the upload is on the disk already, and only its packing needs the room
 };
 
 struct made_room {
