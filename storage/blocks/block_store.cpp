@@ -178,15 +178,17 @@ std::size_t block_store::get_loose_group(std::span<const cid> ids, std::span<byt
 void block_store::expect(std::span<const cid> ids) {
   if (state_->checksum == nullptr)
     return state_->prefetched.expect(ids);
+  std::vector<pack_set::found> packed;
   for (const auto& id : ids) {
     if (id.hash_code() == hash_code::identity)
       continue;
     if (const auto places = state_->packed->places(id.multihash()); places && !places->empty())
-      pack_set::expect(places->front());
+      packed.push_back(places->front());
     else if (const auto file = open_descriptor(state_->files->path_of(id.multihash()), O_RDONLY))
       fetch_soon(file->get(), 0,
                  static_cast<std::uint64_t>(std::clamp<off_t>(::lseek(file->get(), 0, SEEK_END), 0, max_block_size)));
   }
+  pack_set::expect_all(packed);
 }
 
 bool block_store::has(const cid& id) const {

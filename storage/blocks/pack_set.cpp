@@ -3,6 +3,7 @@
 #include "storage/blocks/reference_file.hpp"
 #include "storage/blocks/unusable_copy.hpp"
 #include "storage/car/car_file.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <algorithm>
 #include <array>
@@ -69,16 +70,55 @@ result<std::vector<pack_set::found>> pack_set::places(bytes_view multihash) cons
 
 namespace {
 
-/// Holds the offset of an announced block until it is read. A collision only costs a needless read-ahead.
+constexpr std::uint64_t min_large_block = 64 << 10, max_frame_head = 128;
+/// Added to the offset in an announcement slot.
+constexpr std::uint64_t awaits_direct_read = 1ULL << 63, had_direct_read = 1ULL << 62;
+
+/// Holds the offset of an announced block until it is read. A collision only makes a read take another way.
 std::atomic<std::uint64_t>& announcement_slot(const pack_place& place) {
   static std::array<std::atomic<std::uint64_t>, 1 << 14> slots;
   return slots[((place.offset + place.pack) * 0x9e3779b97f4a7c15) >> 50];
 }
 
+bool change_announcement(const pack_place& place, std::uint64_t from, std::uint64_t to) {
+  return announcement_slot(place).compare_exchange_strong(from, to);
+}
+
+bool has_file_offsets(const pack_set::pack& p) {
+  return !p.manifest.references && !p.reader->is_compressed();
+}
+
+bool is_long_run(std::span<const pack_set::found> blocks) {
+  const auto ends_run = [](const auto& block, const auto& next) {
+    return next.in != block.in || block.place.size < min_large_block
+           || next.place.offset - (block.place.offset + block.place.size) > max_frame_head;
+  };
+  return blocks.size() >= max_expected_blocks && std::ranges::adjacent_find(blocks, ends_run) == blocks.end();
+}
+
+/// Blocks that are wanted a second time go into the cache.
+bool should_read_directly(std::span<const pack_set::found> blocks) {
+  if (!is_long_run(blocks) || !has_file_offsets(*blocks.front().in))
+    return false;
+  const auto& [in, middle] = blocks[blocks.size() / 2];
+  std::array<std::uint8_t, 1> probe{};
+  return (announcement_slot(middle) & ~(awaits_direct_read | had_direct_read)) != middle.offset
+         && read_cached(in->fd.get(), probe, middle.offset) == 0 && in->direct.accepts(blocks.size() * middle.size);
+}
+
 } // namespace
 
+void pack_set::expect_all(std::span<const found> blocks) {
+  const bool is_direct = should_read_directly(blocks);
+  for (const auto& where : blocks)
+    if (is_direct)
+      announcement_slot(where.place) = where.place.offset + awaits_direct_read;
+    else
+      expect(where);
+}
+
 void pack_set::expect(const found& where) {
-  if (where.in->manifest.references || where.in->reader->is_compressed())
+  if (!has_file_offsets(*where.in))
     return;
   announcement_slot(where.place) = where.place.offset;
   fetch_soon(where.in->fd.get(), where.place.offset, where.place.size);
@@ -88,13 +128,13 @@ void pack_set::expect(const found& where) {
 /// the last one ended. The kernel's own window is smaller than one such block.
 /// The prefetcher's threads read slightly out of order, so a read shortly before the window's end also extends it.
 void pack_set::read_ahead(const pack& p, const pack_place& place) {
-  constexpr std::uint64_t large = 64 << 10, head = 128, window = 8 << 20;
-  if (auto offset = place.offset; place.size < large || announcement_slot(place).compare_exchange_strong(offset, 0))
+  constexpr std::uint64_t window = 8 << 20;
+  if (place.size < min_large_block || change_announcement(place, place.offset, 0))
     return;
   const auto last = p.read_to.exchange(place.offset + place.size, std::memory_order_relaxed);
   const auto ahead = p.ahead_to.load(std::memory_order_relaxed), end = std::min(place.offset + window, p.bytes.load());
   const bool in_window = ahead > place.offset && ahead - place.offset <= 2 * window;
-  if (!in_window && place.offset - last > head) // wraps around when it goes back
+  if (!in_window && place.offset - last > max_frame_head) // wraps around when it goes back
     return;
   const auto from = in_window ? ahead : place.offset;
   if (end < from + window / 2)
@@ -107,8 +147,13 @@ status pack_set::read(const found& where, bytes& out) {
   const auto& p = *where.in;
   if (p.manifest.references)
     return read_reference(p.fd.get(), where.place.offset, p.file, out);
-  if (!p.reader->is_compressed())
+  if (!p.reader->is_compressed()) {
+    const auto offset = where.place.offset;
+    if (change_announcement(where.place, offset + awaits_direct_read, offset + had_direct_read)
+        && p.direct.read(p.fd.get(), offset, where.place.size, out))
+      return {};
     read_ahead(p, where.place);
+  }
   out.resize(where.place.size);
   WEIR_TRY(auto n, p.reader->read(where.place.offset, out));
   if (n < out.size())

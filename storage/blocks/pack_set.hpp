@@ -11,6 +11,7 @@
 // go while they are listed.
 // Safe to use from several threads.
 #include "messages/types/cid.hpp"
+#include "storage/blocks/direct_reader.hpp"
 #include "storage/blocks/pack_index.hpp"
 #include "storage/blocks/pack_lister.hpp"
 #include "storage/blocks/pack_manifest.hpp"
@@ -44,6 +45,7 @@ public:
     mutable std::atomic<bool> damaged{false};
     /// Where the last large block that was read ends, and how far the kernel was told to read.
     mutable std::atomic<std::uint64_t> read_to{0}, ahead_to{0};
+    mutable direct_reader direct;
 
     std::vector<pack_segment> segments() const;
     /// Its file is there. One that was deleted since it was opened can be read
@@ -88,6 +90,8 @@ public:
   static status read(const found& where, bytes& out);
   /// Has the kernel read the block. Its `read` then reads nothing ahead, because the reader announces what it needs.
   static void expect(const found& where);
+  /// The same for a reader's next blocks. But a long run that is not cached is read past the cache the first time.
+  static void expect_all(std::span<const found> blocks);
   /// The place is damaged: nothing is served from it any more.
   status forget(bytes_view multihash, const pack_place& place);
   /// It was mended: it is served from there again.

@@ -1,19 +1,13 @@
 // Which reads trust the stored checksum. A checksum that ignores the bytes makes that visible.
 #include "storage/blocks/pack_index.hpp"
-#include "storage/support/checksum.hpp"
 #include "tests/storage/blocks/pack_fixture.hpp"
-
-#include <bit>
+#include "tests/support/crc_checksum.hpp"
 
 namespace weir {
 namespace {
 
 block_checksum constant_checksum(bytes_view, bytes_view) {
   return {1};
-}
-
-block_checksum crc_checksum(bytes_view multihash, bytes_view block) {
-  return std::bit_cast<block_checksum>(std::array<std::uint64_t, 2>{crc32c(multihash), crc32c(block)});
 }
 
 struct block_checksums : test::store_with_packs {
@@ -40,7 +34,7 @@ struct block_checksums : test::store_with_packs {
 };
 
 TEST_F(block_checksums, damage_is_found_after_a_good_read) {
-  upload_with(crc_checksum);
+  upload_with(test::crc_checksum);
   EXPECT_EQ(*store->get(id), data);
   flip_bit();
   EXPECT_EQ(read_error(), errc::corrupt);
@@ -70,7 +64,7 @@ TEST_F(block_checksums, packing_ignores_it) {
 
 TEST_F(block_checksums, a_read_replaces_one_that_is_missing_or_wrong) {
   upload_with(nullptr);
-  for (const auto checksum : {crc_checksum, constant_checksum}) {
+  for (const auto checksum : {test::crc_checksum, constant_checksum}) {
     use(checksum);
     EXPECT_EQ(*store->get(id), data);
   }
