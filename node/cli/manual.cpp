@@ -5,6 +5,7 @@
 #include "node/config/options.hpp"
 #include "node/config/singularity.hpp"
 #include "node/config/values.hpp"
+#include "node/support/shared_rows.hpp"
 #include "node/support/version.hpp"
 
 namespace weir::cli {
@@ -72,13 +73,17 @@ void each_family(const std::function<void(const std::string&)>& begin,
   }
 }
 
-void write_commands(manual_page& page, std::span<const command> family) {
+void write_commands(manual_page& page, std::span<const command> family, const shared_rows& shared = {}) {
   for (const auto& c : family) {
     page.heading("weir " + c.name, true);
     page.paragraph(c.summary);
     page.code("Usage", c.usage());
     page.code("Example", c.example);
-    page.table("Option", describe_options(c.options));
+    auto options = describe_options(c.options);
+    const auto names = shared.extract(options);
+    page.table("Option", options);
+    if (!names.empty())
+      page.paragraph("Shared options: " + names);
   }
 }
 
@@ -118,8 +123,15 @@ void write_settings(manual_page& page) {
 std::string command_reference() {
   auto page = manual_page::markdown("Command reference");
   write_conventions(page, commands());
+  definitions options;
+  for (const auto& c : commands())
+    std::ranges::copy(describe_options(c.options), std::back_inserter(options));
+  const shared_rows shared{options};
+  page.heading("Shared options");
+  page.paragraph("A command has one of these only if its section names it.");
+  page.table("Option", shared.list());
   each_family([&](const std::string& task) { page.heading(task); },
-              [&](const std::string& word) { write_commands(page, command_family(word)); });
+              [&](const std::string& word) { write_commands(page, command_family(word), shared); });
   return page.out;
 }
 

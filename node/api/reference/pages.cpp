@@ -3,6 +3,7 @@
 #include "node/api/core/routes.hpp"
 #include "node/api/reference/reference.hpp"
 #include "node/operations/schema/input.hpp"
+#include "node/support/shared_rows.hpp"
 
 #include <algorithm>
 
@@ -60,24 +61,37 @@ std::string typescript_definitions(std::string_view keyword) {
   return text;
 }
 
-std::string operation_section(const operation& op) {
-  auto text = fmt::format("\n### `{} {}{}`\n\n{}{}{}\n\n`{}`{}. {}\n", op.verb, op.prefix, op.path, op.summary,
-                          op.description.empty() ? "" : " ", op.description, op.name,
-                          op.listener == "api" ? "" : ", on the " + std::string{op.listener} + " listener",
-                          access_text(op.allowed));
-  std::string rows;
+shared_rows::rows request_rows(const operation& op) {
+  shared_rows::rows rows;
   for (const auto& f : op.request->fields) {
     constexpr std::array places{"path", "query", "body"};
     if (const auto place = op.place_of(f); place != field_place::none) {
       auto type = typescript(f, *f.of, "");
       std::ranges::replace(type, '|', '/');
-      rows += fmt::format("| {} | {} | `{}` | {}{} |\n", f.is_whole_body ? "(all)" : "`" + std::string{f.name} + "`",
-                          places.at(static_cast<std::size_t>(place)), type,
-                          f.is_required && place != field_place::path ? "Required. " : "", field_description(f));
+      rows.emplace_back(f.is_whole_body ? "(all)" : f.name,
+                        fmt::format("{} | `{}` | {}{}", places.at(static_cast<std::size_t>(place)), type,
+                                    f.is_required && place != field_place::path ? "Required. " : "",
+                                    field_description(f)));
     }
   }
-  if (!rows.empty())
-    text += "\n| Field | In | Type | Meaning |\n|---|---|---|---|\n" + rows;
+  return rows;
+}
+
+std::string field_table(const shared_rows::rows& rows) {
+  std::string text = rows.empty() ? "" : "\n| Field | In | Type | Meaning |\n|---|---|---|---|\n";
+  for (const auto& [name, cells] : rows)
+    text += fmt::format("| `{}` | {} |\n", name, cells);
+  return text;
+}
+
+std::string operation_section(const operation& op, const shared_rows& shared) {
+  auto text = fmt::format("\n### `{} {}{}`\n\n{}{}{}\n\n`{}`{}. {}\n", op.verb, op.prefix, op.path, op.summary,
+                          op.description.empty() ? "" : " ", op.description, op.name,
+                          op.listener == "api" ? "" : ", on the " + std::string{op.listener} + " listener",
+                          access_text(op.allowed));
+  auto rows = request_rows(op);
+  const auto names = shared.extract(rows);
+  text += field_table(rows) + (names.empty() ? "" : "\nShared fields: " + names + "\n");
   if (!op.consumes.empty())
     text += fmt::format("\nThe body is `{}`.\n", op.consumes);
   const auto* page_items =
@@ -135,6 +149,12 @@ std::string api_reference() {
       "# HTTP API reference\n\nThis page is generated from the program by `./dev docs`. Do not edit it.\n\n"
       "[The HTTP API](../api.md) explains tokens, paging, errors and event "
       "streams. `GET /api/v1/openapi.json` has this page as OpenAPI 3.1.\n";
+  shared_rows::rows fields;
+  for (const auto& op : all_operations())
+    std::ranges::copy(request_rows(op), std::back_inserter(fields));
+  const shared_rows shared{fields};
+  page +=
+      "\n## Shared fields\n\nA request has one of these only if its section names it.\n" + field_table(shared.list());
   auto group_of = [](const operation& op) { return op.name.substr(0, op.name.find('.')); };
   std::vector<std::string_view> groups;
   for (const auto& op : all_operations())
@@ -144,7 +164,7 @@ std::string api_reference() {
     page += fmt::format("\n## {}\n", group);
     for (const auto& op : all_operations())
       if (group_of(op) == group)
-        page += operation_section(op);
+        page += operation_section(op, shared);
   }
   return page + "\n## Types\n\n```ts\n" + std::string{page_type} + typescript_definitions("type") + "```\n";
 }
