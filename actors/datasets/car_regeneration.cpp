@@ -4,6 +4,7 @@
 #include "actors/datasets/car_supplier.hpp"
 #include "actors/datasets/list_exchange.hpp"
 #include "actors/datasets/source_cars.hpp"
+#include "actors/model/datasets/catalog_cars.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/dataset_options.hpp"
@@ -105,18 +106,9 @@ result<std::vector<catalog_car>> generated_cars(const task_environment& env, con
                                                 std::uint32_t before_scan) {
   const auto state = env.d.look();
   WEIR_TRY(const auto set, state->get<dataset>(dataset_id));
-  WEIR_TRY(const auto generations, generations_of(*state, dataset_id));
-  std::vector<catalog_car> cars;
-  for (const auto& [g, written] : generations)
-    if (g.scan < before_scan && g.done()) {
-      WEIR_CHECK(fetch_list(env.d, env.folder, dataset_id, g.manifest));
-      cars.push_back({g.scan, g.manifest, g.root, g.piece, g.piece_size});
-      cars.back().waiting = set.value.wait.has_car(g.index);
-    }
-  if (const catalog_car paths{set.value.path_list_scan, set.value.path_list}; !paths.manifest.empty()) {
-    WEIR_CHECK(fetch_list(env.d, env.folder, dataset_id, paths.manifest));
-    cars.insert(std::ranges::lower_bound(cars, paths.scan, {}, &catalog_car::scan), paths);
-  }
+  WEIR_TRY(auto cars, catalog_cars_of(*state, set.value, before_scan));
+  for (const auto& car : cars)
+    WEIR_CHECK(fetch_list(env.d, env.folder, dataset_id, car.manifest));
   return cars;
 }
 

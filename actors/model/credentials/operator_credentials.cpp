@@ -6,25 +6,13 @@
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/credentials/makers.hpp"
 #include "actors/support/schema/records.hpp"
+#include "actors/support/shell_word.hpp"
 
 #include <algorithm>
 
 namespace weir::credentials {
 
 namespace {
-
-std::string shell_word(const std::string& text) {
-  const auto is_plain = [](unsigned char c) {
-    return std::isalnum(c) != 0 || std::string_view{"._-:@/"}.find(static_cast<char>(c)) != std::string_view::npos;
-  };
-  const std::string end_of_options = text.starts_with('-') ? "-- " : "";
-  if (std::ranges::all_of(text, is_plain))
-    return end_of_options + text;
-  std::string quoted = end_of_options + "'";
-  for (const char c : text)
-    quoted += c == '\'' ? std::string{"'\\''"} : std::string{c};
-  return quoted + "'";
-}
 
 /// Lists the credentials, and builds the transaction that a user's withdrawal needs.
 class withdrawal_plan {
@@ -98,7 +86,8 @@ private:
     const char* kind = is_sign_in ? "sign-in" : listed ? "key" : token.admin ? "token" : "data-token";
     if (!is_login)
       found_.push_back({kind, token.name, token.owner, shown_maker(token.maker), token.expires,
-                        "weir token rm " + shell_word(token.name), ends});
+                        (token.name.starts_with('-') ? "weir token rm -- " : "weir token rm ") + shell_word(token.name),
+                        ends});
     return {};
   }
 

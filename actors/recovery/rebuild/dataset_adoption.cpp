@@ -1,6 +1,7 @@
 // The CARs of a data set have no name list, so a data set that the catalog lacks is rebuilt from its index.
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/datasets/catalog_cars.hpp"
 #include "actors/model/datasets/collected_changes.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
 #include "actors/model/datasets/dataset_options.hpp"
@@ -280,13 +281,7 @@ private:
   status end_idle_rescan(dataset& set) {
     if (set.state != dataset_state::active || !set.index_is_current || set.generations != set.generated)
       return {};
-    WEIR_TRY(const auto generations, datasets::generations_of(staged_.state(), set.id));
-    std::vector<datasets::catalog_car> cars;
-    cars.reserve(generations.size() + 1);
-    for (const auto& [g, written] : generations)
-      cars.push_back({g.scan, g.manifest, g.root, g.piece, g.piece_size});
-    if (const datasets::catalog_car paths{set.path_list_scan, set.path_list}; !paths.manifest.empty())
-      cars.insert(std::ranges::lower_bound(cars, paths.scan, {}, &datasets::catalog_car::scan), paths);
+    WEIR_TRY(auto cars, datasets::catalog_cars_of(staged_.state(), set, set.scan + 1));
     auto entries = datasets::catalog::open(lists_ / set.id, std::move(cars));
     datasets::discarding_sink nowhere;
     const auto totals =

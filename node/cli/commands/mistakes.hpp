@@ -1,11 +1,9 @@
 #pragma once
 // Recognizes common mistakes, and names the command that does what was meant.
+#include "actors/support/shell_word.hpp"
 #include "node/cli/context.hpp"
 
 namespace weir::cli {
-
-/// Quotes the word if a shell would not pass it on as it is.
-std::string shell_word(const std::string& word);
 
 /// For `weir rm`: errc::not_found with the right command if the text names a collection or a path in one.
 status check_is_not_in_collection(context& c, const std::string& text);
