@@ -110,6 +110,14 @@ def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathli
         check({"keep-free", "min-free", "offload-early"} & set(tomllib.loads(config.read_text())) == {"keep-free"}, screen)
 
 
+def a_chosen_keep_free_keeps_what_goes_with_it(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as network:
+        for size, min_free, early in (("100GiB", "5GiB", True), ("2GiB", "512MiB", True), ("0", None, None)):
+            as_owner(folder, *init_words(network), "--force", "--yes", "--budget", "5USDFC", "--keep-free", size)
+            written = tomllib.loads((folder / ".config/weir/config.toml").read_text())
+            check([written.get(name) for name in ("keep-free", "min-free", "offload-early")] == [size, min_free, early], written)
+
+
 def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) -> None:
     with Cluster(folder, 0) as network:
         address = json.loads(as_owner(folder, *init_words(network), "--yes", "--budget", "5USDFC", "--auto-deposit", "--json"))["address"]
@@ -162,4 +170,5 @@ def arriving_usdfc_is_deposited_and_a_withdrawal_is_not(folder: pathlib.Path) ->
 
 if __name__ == "__main__":
     run_tests([a_named_network_gets_warm_storage_and_a_token, a_terminal_gets_the_price_the_offers_and_a_check_of_the_words,
-               after_a_crash_the_token_goes_to_no_other_server, arriving_usdfc_is_deposited_and_a_withdrawal_is_not])
+               a_chosen_keep_free_keeps_what_goes_with_it, after_a_crash_the_token_goes_to_no_other_server,
+               arriving_usdfc_is_deposited_and_a_withdrawal_is_not])

@@ -2,6 +2,7 @@
 
 #include "actors/model/warm/payer.hpp"
 #include "messages/types/text.hpp"
+#include "messages/types/units.hpp"
 #include "node/cli/setup/market_price.hpp"
 #include "node/cli/setup/questions.hpp"
 #include "node/cli/setup/vault_choice.hpp"
@@ -138,13 +139,25 @@ bool has_asked(context& c) {
   return !given.has("network") || (given.get("network") != "none" && !(has_storage && given.has("budget")));
 }
 
+/// What goes with `keep-free` on a named network: `min-free` is a quarter of it, up to its usual size. `--set` changes
+/// only the setting that it names, so it gets neither.
+status add_disk_limits(const context& c, const std::string& keep_free, setting_list& chosen) {
+  node_options options;
+  WEIR_CHECK(apply_setting(options, "keep-free", keep_free));
+  const auto overrides = [](const std::string& text) { return text.starts_with("keep-free="); };
+  if (options.keep_free == 0 || std::ranges::any_of(c.given().all("set"), overrides))
+    return {};
+  WEIR_TRY(const auto usual, parse_size(named_min_free));
+  const auto quarter = options.keep_free / 4;
+  chosen.emplace_back("min-free", quarter >= usual ? named_min_free : std::to_string(quarter >> 20U) + "MiB");
+  chosen.emplace_back("offload-early", "true");
+  return {};
+}
+
 status add_keep_free(context& c, const std::string& network, setting_list& chosen) {
   if (!c.given().has("keep-free") && find_network(network) != nullptr) {
     chosen.emplace_back("keep-free", named_keep_free);
-    const auto overrides = [](const std::string& text) { return text.starts_with("keep-free="); };
-    if (std::ranges::none_of(c.given().all("set"), overrides))
-      chosen.insert(chosen.end(), {{"min-free", named_min_free}, {"offload-early", "true"}});
-    return {};
+    return add_disk_limits(c, named_keep_free, chosen);
   }
   if (!c.given().has("keep-free") && (network == "none" || !has_asked(c)))
     return {};
@@ -159,7 +172,7 @@ status add_keep_free(context& c, const std::string& network, setting_list& chose
     warn_of_doubtful_unit(c, "keep-free", answer);
   if (answer != "none")
     chosen.emplace_back("keep-free", answer);
-  return {};
+  return find_network(network) != nullptr ? add_disk_limits(c, answer, chosen) : status{};
 }
 
 status add_heartbeat(context& c, setting_list& chosen) {
