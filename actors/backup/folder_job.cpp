@@ -1,6 +1,7 @@
 // The kind folder: makes a collection follow a folder, with the executor of `weir sync`.
 #include "actors/backup/local_sink.hpp"
 #include "actors/collections/entries.hpp"
+#include "actors/collections/folder_sync/continued_files.hpp"
 #include "actors/collections/folder_sync/sync_executor.hpp"
 #include "actors/jobs/job_requests.hpp"
 #include "storage/import/saved_patterns.hpp"
@@ -37,10 +38,10 @@ public:
   task<std::string> run() {
     WEIR_AWAIT_CHECK(executor_.run());
     const auto& failures = executor_.plan().failures;
-    if (failures.empty())
+    const auto count = failures.size() - continued_files().size();
+    if (count == 0)
       co_return summary();
-    const auto& last = failures.back();
-    const auto count = failures.size();
+    const auto& last = failures[count - 1];
     const bool has_others = executor_.totals().files + executor_.plan().unchanged > 0;
     run_.failure = {last.code, false, has_others ? count : 0};
     const auto what =
@@ -55,10 +56,18 @@ private:
     run_.d.job_progress->set(run_.job.owner, run_.job.name, progress);
   }
 
+  std::span<const error> continued_files() const {
+    const auto& failures = executor_.plan().failures;
+    return {std::ranges::find_if(failures, folder_sync::is_continued, &error::message), failures.end()};
+  }
+
   std::string summary() const {
     const auto& totals = executor_.totals();
     auto text = "Stored " + std::to_string(totals.files) + " files."
                 + (run_.job.settings.deletes ? " Deleted " + std::to_string(totals.deleted) + "." : "");
+    for (const auto& each : continued_files())
+      if (text.size() < max_message_notes_bytes)
+        text.append(" ").append(each.value).append(": ").append(each.message);
     for (const auto& each : executor_.notes().list(run_.job.settings.source))
       if (text.size() + each.text.size() < max_message_notes_bytes)
         text.append(" ").append(each.text);

@@ -30,6 +30,7 @@ namespace weir::queue {
 namespace {
 
 constexpr std::chrono::hours folder_write_timeout{24};
+constexpr std::size_t max_deferred_files = 10'000;
 
 collections::object_metadata metadata_of_file(const folder_sync::planned_file& f) {
   return {f.content_type, f.mtime, {}, {f.mode, f.kind == folder_sync::file_kind::link}, f.change_stamp, f.attributes};
@@ -212,9 +213,8 @@ task<nothing> local_sink::store(std::span<planned_file> files, upload_listener& 
       WEIR_AWAIT_CHECK(store_file(f, listener));
   }
   WEIR_AWAIT_CHECK(send_batch(listener));
-  const auto oversized = std::exchange(oversized_, {});
-  for (auto* f : oversized)
-    WEIR_AWAIT_CHECK(store_in_stretches(*f, listener));
+  if (oversized_.size() >= max_deferred_files)
+    WEIR_AWAIT_CHECK(store_deferred(listener));
   co_return nothing{};
 }
 
@@ -296,7 +296,7 @@ task<nothing> local_sink::send_alone(planned_file& f, upload_listener& listener)
       co_return nothing{};
     }
   }
-  oversized_.push_back(&f);
+  oversized_.push_back(f);
   co_return nothing{};
 }
 
@@ -338,15 +338,15 @@ task<local_sink::file_outcome> local_sink::stream(planned_file& f, upload_listen
 
 /// Waits for the room of `size` bytes if `why` says that it will come, and otherwise ends with that error. The log and
 /// the condition `data-waiting` say what the job waits for.
-task<nothing> local_sink::wait_for_room(error why, std::uint64_t size, bool is_stored) {
+task<nothing> local_sink::wait_for_room(error why, std::uint64_t size) {
   if (!is_disk_wait(why) || run_.is_stopping())
     co_return why;
   if (std::exchange(logged_wait_, why.message) != why.message)
     spdlog::info("Job {} waits. {}", run_.job.name, why.message);
-  const await_upload_room request{size, run_.cancelled, is_stored};
+  const await_upload_room request{size, run_.cancelled};
   WEIR_AWAIT(const bool has_waited, ask(request));
-  if (!has_waited) // the file has grown, or competes with another upload
-    WEIR_AWAIT_CHECK(delay(run_.self, run_.d.commits.timer, std::chrono::milliseconds{250}));
+  if (!has_waited)
+    WEIR_AWAIT_CHECK(delay(run_.self, run_.d.commits.timer, contended_room_delay));
   co_return nothing{};
 }
 

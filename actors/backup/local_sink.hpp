@@ -21,6 +21,7 @@ public:
   task<nothing> open(folder_sync::plan_options& options) override;
   task<std::vector<status>> copy(std::span<const planned_file> files) override;
   task<nothing> store(std::span<planned_file> files, upload_listener& listener) override;
+  task<nothing> store_deferred(upload_listener& listener) override;
   status check_deletion(const folder_sync::sync_plan& plan) override;
   task<std::vector<status>> remove(std::span<const std::string> paths) override;
   task<nothing> close(const folder_sync::run_report& report, const status& done) override;
@@ -43,11 +44,11 @@ private:
   task<object_outcomes> put_when_room(put_small_objects batch);
   task<nothing> send_alone(planned_file& f, upload_listener& listener);
   task<file_outcome> stream(planned_file& f, upload_listener& listener);
-  // These three are in local_sink_stretches.cpp.
+  // These three and `store_deferred` are in local_sink_stretches.cpp.
   bool can_use_stretches(const planned_file& f) const;
   bool has_stretches(const planned_file& f) const;
   task<nothing> store_in_stretches(planned_file& f, upload_listener& listener);
-  task<nothing> wait_for_room(error why, std::uint64_t size, bool is_stored = false);
+  task<nothing> wait_for_room(error why, std::uint64_t size);
   void finish(const planned_file& f, const status& stored, upload_listener& listener);
 
   job_run& run_;
@@ -60,7 +61,7 @@ private:
   std::uint64_t number_ = 0; ///< of the collection's run, once that is recorded
   std::uint64_t sent_ = 0;
   std::string logged_wait_;
-  std::vector<planned_file*> oversized_; ///< they can take days, so they come after the other files of a `store`
+  std::vector<planned_file> oversized_; ///< for `store_deferred`
 
   // The small files that have been read and not sent.
   put_small_objects batch_;

@@ -1,6 +1,7 @@
 #include "actors/disk/room_service.hpp"
 
 #include "actors/disk/disk_service.hpp"
+#include "actors/disk/upload_claims.hpp"
 
 #include <algorithm>
 
@@ -21,12 +22,13 @@ class room_service final : public service {
 public:
   room_service(std::shared_ptr<piece_shelf> shelf, bool offloads)
       : service{{.events = {event_kind::content_active, event_kind::piece_built, event_kind::piece_restored,
-                            event_kind::piece_offloaded, event_kind::piece_retired},
+                            event_kind::piece_offloaded, event_kind::piece_retired, event_kind::queue_changed},
                  .contents = content_events::per_set,
                  .notifications = {notification::kind::check_passed, notification::kind::chain_current}}},
         shelf_{std::move(shelf)}, offloads_{offloads} {
     serve(&room_service::on_check_upload);
     serve(&room_service::on_await_upload);
+    serve(&room_service::on_await_stretch);
     serve(&room_service::on_download);
     serve(&room_service::on_sample);
     serve(&room_service::on_end_holds);
@@ -48,7 +50,7 @@ private:
     return {};
   }
 
-  // Each of these can change what the node may offload, and so whether room will come.
+  // Each of these can change what the node may offload, and so whether room will come, or end the wait of a job.
   void on_event(const event& /* e */) override { sample_soon(); }
   void on_notification(const notification& /* change */) override { sample_soon(); }
   void on_tick(epoch /* now */) override { sample_soon(); }
@@ -69,20 +71,35 @@ private:
     return nothing{};
   }
 
+  status check_upload(std::uint64_t size) { return claims_.check(size, self()->clock().now()); }
+
   task<nothing> on_check_upload(const request_context& /* c */, const check_upload_room& request) {
-    return hold([this, size = request.size] { return disk().check_upload(size); }, request.max_hold);
+    return hold([this, size = request.size] { return check_upload(size); }, request.max_hold);
   }
 
   task<bool> on_await_upload(const request_context& /* c */, const await_upload_room& request) {
     const std::function<status()> check = [this, request] {
-      if (request.cancelled && *request.cancelled)
-        return status{};
-      return request.is_stored ? to_status(disk().reserve(disk_use::packing, request.size))
-                               : disk().check_upload(request.size);
+      return request.cancelled && *request.cancelled ? status{} : check_upload(request.size);
     };
     if (!must_wait(check()))
       co_return false;
     WEIR_AWAIT_RESULT(std::ignore, add_waiter(check, max_wait, false));
+    co_return true;
+  }
+
+  bool must_wait(const await_stretch_room& request) {
+    using enum await_stretch_room::step;
+    if (request.what == turn)
+      return !claims_.is_turn_of_stretch(request.size, request.since, self()->clock().now());
+    return must_wait(request.what == packing ? to_status(disk().reserve(disk_use::packing, request.size))
+                                             : disk().check_upload(request.size));
+  }
+
+  task<bool> on_await_stretch(const request_context& /* c */, const await_stretch_room& request) {
+    if (!must_wait(request))
+      co_return false;
+    const std::function<status()> ends_at_once = [] { return status{}; };
+    WEIR_AWAIT_CHECK(add_waiter(ends_at_once, max_wait, false));
     co_return true;
   }
 
@@ -135,6 +152,7 @@ private:
 
   std::shared_ptr<piece_shelf> shelf_;
   bool offloads_;
+  upload_claims claims_{[this](std::uint64_t size) { return disk().check_upload(size); }};
   std::vector<waiter> waiters_; ///< in the order of their arrival
 };
 

@@ -6,6 +6,8 @@
 #include "actors/jobs/cluster_jobs.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/replicas/pins.hpp"
+#include "actors/store/content/stretches.hpp"
+#include "storage/records/transaction_batch.hpp"
 
 namespace weir::queue {
 
@@ -96,8 +98,14 @@ task<nothing> remove(const request_context& c, const remove_job_request& q) {
   if (job.origin == "built-in")
     return fail(errc::precondition, "A built-in job cannot be removed. Pause it, or set it without a schedule.",
                 job.name);
-  return c.commit([key = q.key(c.who)](const records::reader& newest) { return remove_job(newest, key); },
-                  {.patient = false});
+  const auto build = [&c, job](const records::reader& newest) -> result<transaction_builder> {
+    const auto is_own = [&job](const stretches::stretch& each) { return stretches::belongs_to(job, each); };
+    records::transaction_batch batch{newest};
+    WEIR_CHECK(batch.add(remove_job(batch, {job.owner, job.name})));
+    WEIR_CHECK(batch.add(stretches::remove_unsent(batch, is_own, clock_reading{c.env()})));
+    return std::move(batch).take();
+  };
+  return c.commit(build, {.patient = false});
 }
 
 void describe_folder_settings(schema::builder& f, job_settings& s) {

@@ -1,6 +1,7 @@
 #include "actors/backup/stretches/oversized_file.hpp"
 
 #include "actors/buckets/requests.hpp"
+#include "actors/collections/folder_sync/continued_files.hpp"
 #include "actors/collections/version_requests.hpp"
 #include "actors/model/contents/entry_chunker.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -29,6 +30,8 @@ namespace weir::queue {
 namespace stretching {
 
 constexpr std::uint64_t read_size = 4 << 20, min_stretch_size = 1 << 20;
+/// The job is checked this often while the file's blocks are all stored already.
+constexpr std::uint64_t reads_per_check = 256;
 /// The disk has room for a stretch, its packing, the one before it, and the pieces that repairs may have to fetch.
 constexpr std::uint64_t stretches_per_disk = 5;
 constexpr std::chrono::seconds packing_retry_delay{2};
@@ -69,6 +72,11 @@ task<nothing> oversized_file::store() {
     may_repeat_ = false;
     WEIR_AWAIT_RESULT(auto stored, read_and_record());
     writer_.reset();
+    if (!stored && folder_sync::is_continued(stored.error().message) && reading_) {
+      WEIR_AWAIT(const bool has_excess, remove_unused_stretches(max_stretch_excess * file_.size));
+      if (has_excess)
+        co_return fail(errc::changed, "The file is larger than the node's disk, and changes faster than it is sent.");
+    }
     if (stored || stored.error().code != errc::changed || reads == max_reads
         || (!may_repeat_ && !folder_sync::take_retry(file_, stored.error())))
       co_return stored;
@@ -77,9 +85,12 @@ task<nothing> oversized_file::store() {
 }
 
 task<nothing> oversized_file::read_and_record() {
+  progress_ = {.added = progress_.added};
+  WEIR_AWAIT_CHECK(pacer_.check());
   WEIR_AWAIT_CHECK(begin_reading());
   WEIR_AWAIT_CHECK(read_blocks());
   WEIR_AWAIT_CHECK(drain_pieces());
+  WEIR_AWAIT_CHECK(pacer_.check());
   if (writer_)
     WEIR_AWAIT_CHECK(seal_stretch(reading_->dag.cid));
   WEIR_AWAIT_CHECK(record());
@@ -149,13 +160,17 @@ task<nothing> oversized_file::read_blocks() {
   stretching::block_collector blocks;
   unixfs::file_importer importer{blocks, unixfs::profile_with_chunker(chunker_)};
   md5_stream md5;
-  while (!source.at_end()) {
-    if (job_.is_stopping())
+  for (std::uint64_t reads = 1; !source.at_end(); ++reads) {
+    if (job_.run.is_stopping())
       co_return fail(errc::cancelled);
+    if (reads % stretching::reads_per_check == 0)
+      WEIR_AWAIT_CHECK(pacer_.check());
     const auto data = source.read(stretching::read_size);
     if (!data && data.error().code == errc::changed)
-      WEIR_AWAIT_CHECK(remove_unused_stretches());
+      WEIR_AWAIT_CHECK(remove_unused_stretches(0));
     WEIR_CO_CHECK(data);
+    progress_.read = source.position();
+    progress_.is_read = source.at_end();
     md5.update(*data);
     WEIR_CO_CHECK(importer.write(*data));
     WEIR_AWAIT_CHECK(place(blocks.take()));
@@ -197,7 +212,7 @@ task<nothing> oversized_file::drain_pieces() {
     bool has_all = !blocks.empty();
     for (auto block = blocks.begin(); has_all && block != blocks.end(); ++block) {
       auto copy = std::move(*block);
-      has_all = !job_.is_stopping() && stretching::read_again(source, copy);
+      has_all = !job_.run.is_stopping() && stretching::read_again(source, copy);
       if (has_all && (!writer_ || !writer_->has(copy.id)))
         WEIR_AWAIT_CHECK(append(copy));
     }
@@ -211,15 +226,17 @@ task<nothing> oversized_file::append(const file_block& block) {
   if (writer_ && writer_->size() + block.size > stretch_size_)
     WEIR_AWAIT_CHECK(seal_stretch({}));
   for (;;) {
-    if (!writer_)
+    if (!writer_) {
+      WEIR_AWAIT_CHECK(pacer_.await_turn(stretch_size_));
       writer_.emplace(job_.parts.ledger, stretches::make_id(job_.d.world.uuid()));
+    }
     const auto room = writer_->reserve(block.size);
     if (room)
       co_return to_result(writer_->add(block.id, block.data));
     if (is_disk_wait(room.error())) {
       may_repeat_ = true;
       file_.is_retry = false; // a read of days is not stored as a busy version
-      WEIR_AWAIT_CHECK(job_.wait_for_room(room.error(), 2 * block.size, false));
+      WEIR_AWAIT_CHECK(pacer_.await_block_room(room.error(), block.size));
     } else if (writer_->size() > 0) { // something else has taken the disk, but a shorter stretch fits
       WEIR_AWAIT_CHECK(seal_stretch({}));
     } else {
@@ -247,6 +264,7 @@ task<nothing> oversized_file::seal_stretch(cid root) {
   writer_.reset();
   WEIR_CO_CHECK(committed);
   crash_point("stretch.after_commit");
+  progress_.added += dag.size;
   WEIR_CO_CHECK(job_.parts.ledger->finish_upload(made.id));
   WEIR_AWAIT(const auto parts, await_pieces(made.id));
   may_repeat_ = may_repeat_ || parts.empty();
@@ -267,10 +285,10 @@ task<std::vector<placement>> oversized_file::await_pieces(content_id id) {
     const reconcile_key request{waiting.value.bucket.value};
     WEIR_AWAIT_RESULT(const auto packed, job_.d.directory->ask(job_.self, service_ids::bucket_processor, {}, request));
     has_tried = packed.ok();
-    if (!packed && (!stretching::is_delay(packed.error()) || job_.is_stopping()))
+    if (!packed && (!stretching::is_delay(packed.error()) || job_.run.is_stopping()))
       co_return packed.error();
     if (!packed && is_disk_wait(packed.error()))
-      WEIR_AWAIT_CHECK(job_.wait_for_room(packed.error(), waiting.value.dag_size, true));
+      WEIR_AWAIT_CHECK(pacer_.await_packing_room(packed.error(), waiting.value.dag_size));
     else if (!packed && packed.error().code == errc::overloaded) // the service has too many requests
       WEIR_AWAIT_CHECK(delay(job_.self, job_.d.commits.timer, stretching::packing_retry_delay));
   }
@@ -286,21 +304,31 @@ task<std::vector<placement>> oversized_file::await_pieces(content_id id) {
   co_return std::vector<placement>{};
 }
 
-/// Without this, a file that changes during every read would collect stretches for ever.
-task<nothing> oversized_file::remove_unused_stretches() {
-  WEIR_CO_TRY(const auto all, stretches::list(*job_.d.look()));
+/// Without this, a file that changes during every read would collect stretches for ever. Removes the oldest that the
+/// read has not used, as far as the file's stretches have more than that size. Returns whether they had.
+task<bool> oversized_file::remove_unused_stretches(std::uint64_t max_kept_bytes) {
+  WEIR_CO_TRY(auto own, stretches::list(*job_.d.look()));
+  std::erase_if(own, [this](const stretches::stretch& each) { return !settings_.is_own(each); });
+  std::ranges::sort(own, {}, [](const stretches::stretch& each) { return each.record.created; });
+  std::uint64_t kept = 0;
+  for (const auto& each : own)
+    kept += each.record.size;
+  if (kept <= max_kept_bytes)
+    co_return false;
   const auto is_used = [this](const placement& at) { return reading_->usage.is_well_used(at.piece); };
   std::vector<content_id> unused;
-  for (const auto& each : all) {
+  for (const auto& each : own) {
     WEIR_CO_TRY(const auto places, places_of(*job_.d.look(), each.record.id));
-    if (settings_.is_own(each) && std::ranges::none_of(places.parts, is_used))
+    if (kept > max_kept_bytes && std::ranges::none_of(places.parts, is_used)) {
       unused.push_back(each.record.id);
+      kept -= each.record.size;
+    }
   }
   const auto build = [this, unused](const records::reader& state) {
     return stretches::remove_all(state, unused, clock_reading{job_.d});
   };
   WEIR_AWAIT_CHECK(commit(build));
-  co_return nothing{};
+  co_return true;
 }
 
 task<nothing> oversized_file::record() {
@@ -335,14 +363,6 @@ content oversized_file::new_content(const content_id& id, std::string name, cons
   made.providers = model.providers;
   made.encryption = model.encryption;
   return made;
-}
-
-task<nothing> oversized_file::commit(build_transaction build) const {
-  const task_promise<nothing> done;
-  auto outcome = done.get_task();
-  job_.d.commits.commit(job_.self, std::move(build), [done](const status& s) { done(to_result(s)); },
-                        {.patient = false});
-  return outcome;
 }
 
 } // namespace weir::queue

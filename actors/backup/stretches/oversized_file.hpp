@@ -6,6 +6,7 @@
 // Survives a restart: the stretches. The next read finds their blocks, and so continues where this one has stopped.
 // docs/internals/stretches.md has the rules.
 #include "actors/backup/stretches/piece_usage.hpp"
+#include "actors/backup/stretches/stretch_pacer.hpp"
 #include "actors/backup/stretches/stretch_parts.hpp"
 #include "actors/backup/stretches/stretch_records.hpp"
 #include "actors/backup/stretches/stretch_writer.hpp"
@@ -17,13 +18,11 @@ namespace weir::queue {
 
 /// The job that stores the file. All references outlive the file's task.
 struct stretch_job {
+  const job_run& run;
   caf::scheduled_actor* self;
   const domain& d;
   const stretch_parts& parts;
   folder_sync::upload_listener& listener;
-  std::function<bool()> is_stopping;
-  /// Waits for the room of so many bytes, which the error says will come. With `is_stored`, only for their packing.
-  std::function<task<nothing>(error, std::uint64_t, bool is_stored)> wait_for_room;
   /// The entry of the file, as it was when it was read.
   std::function<collection_entry()> entry;
 };
@@ -32,12 +31,15 @@ class oversized_file {
 public:
   static constexpr std::size_t max_pieces = 2048; ///< of one file
   static constexpr int max_reads = 5;             ///< in one run
+  /// The stretches of a file that no run finishes have at most so many times its size.
+  static constexpr std::uint64_t max_stretch_excess = 2;
 
   /// `file` outlives it.
   oversized_file(stretch_job job, file_settings settings, folder_sync::planned_file& file, std::string chunker)
       : job_{std::move(job)}, settings_{std::move(settings)}, file_{file}, chunker_{std::move(chunker)} {}
 
   /// Call it once. errc::changed if no read was consistent, and errc::disk_full if not even a stretch fits.
+  /// For the errors of a file that the run leaves, see stretch_pacer.hpp.
   task<nothing> store();
 
 private:
@@ -60,15 +62,17 @@ private:
   task<nothing> append(const file_block& block);
   task<nothing> seal_stretch(cid root);
   task<std::vector<placement>> await_pieces(content_id id);
-  task<nothing> remove_unused_stretches();
+  task<bool> remove_unused_stretches(std::uint64_t max_kept_bytes);
   task<nothing> record();
   content new_content(const content_id& id, std::string name, const uploaded& dag) const;
-  task<nothing> commit(build_transaction build) const;
+  task<nothing> commit(build_transaction build) const { return pacer_.commit(std::move(build)); }
 
   stretch_job job_;
   file_settings settings_;
   folder_sync::planned_file& file_;
   std::string chunker_;
+  stretch_progress progress_;
+  stretch_pacer pacer_{job_.run, settings_, file_, progress_};
   std::optional<reading> reading_;
   std::optional<stretch_writer> writer_;
   std::uint64_t stretch_size_ = 0;

@@ -1,5 +1,7 @@
 #include "actors/collections/folder_sync/sync_executor.hpp"
 
+#include "actors/collections/folder_sync/continued_files.hpp"
+
 #include <algorithm>
 
 namespace weir::folder_sync {
@@ -29,6 +31,7 @@ task<nothing> sync_executor::run() {
   if (options_.dry_run)
     co_return mirrored;
   totals_.bytes = sink_.sent_bytes();
+  std::ranges::stable_partition(plan_.failures, std::not_fn(is_continued), &error::message);
   const auto done = to_status(mirrored);
   const auto ended = report(done, device && device == device_of_source(options_.plan.source));
   WEIR_AWAIT_RESULT(const auto recorded, sink_.close(ended, done));
@@ -43,6 +46,7 @@ task<nothing> sync_executor::mirror() {
   if (is_planned_whole)
     WEIR_CO_CHECK(check_deletion());
   WEIR_AWAIT_CHECK(store_planned());
+  WEIR_AWAIT_CHECK(sink_.store_deferred(*this));
   std::erase_if(plan_.extra_paths, [this](const std::string& path) { return may_be_old_path(path); });
   if (!is_planned_whole)
     WEIR_CO_CHECK(check_deletion());

@@ -40,6 +40,8 @@ public:
   virtual task<std::vector<status>> copy(std::span<const planned_file> files) = 0;
   /// Reads the files with `live_reader`, and stores them.
   virtual task<nothing> store(std::span<planned_file> files, upload_listener& listener) = 0;
+  /// Stores the files that `store` has put off because they can take days. It is called after the last `store`.
+  virtual task<nothing> store_deferred(upload_listener& /* listener */) { return nothing{}; }
   /// errc::precondition if the plan deletes most of what another source has stored.
   virtual status check_deletion(const sync_plan& plan) = 0;
   /// Returns an outcome for each path.

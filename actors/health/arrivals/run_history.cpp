@@ -1,5 +1,6 @@
 #include "actors/health/arrivals/run_history.hpp"
 
+#include "actors/collections/folder_sync/continued_files.hpp"
 #include "actors/collections/sync_runs.hpp"
 
 #include <algorithm>
@@ -138,7 +139,8 @@ result<job_history> read_job_history(const records::reader& state, const queue::
 result<collection_history> read_collection_history(const records::reader& state, const stored<collection>& parent) {
   std::vector<stored<sync_run>> runs;
   const auto take = [&runs](stored<sync_run> row) {
-    const auto& run = runs.emplace_back(std::move(row)).value;
+    auto& run = runs.emplace_back(std::move(row)).value;
+    run.outcome = folder_sync::without_continued_files(std::move(run.outcome)); // they advance, and need no person
     const bool covers_all = run.origin.folder.empty() && collections::state_of_run(run) == "complete"
                             && (files_seen(run) > 0 || run.deletes);
     return runs.size() < collections::recent_runs && !covers_all;

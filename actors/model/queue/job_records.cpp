@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/wrong_clock.hpp"
 #include "actors/model/queue/daily_time.hpp"
+#include "actors/model/queue/job_schedule.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/import/saved_patterns.hpp"
 #include "storage/records/content_groups.hpp"
@@ -50,10 +51,8 @@ void make_due(queue_job& job, std::int64_t at_ms, const std::string& trigger) {
 
 /// A time of day that has passed since `since` is due at once.
 void schedule_next(queue_job& job, unix_ms now, unix_ms since) {
-  if (const auto minutes = parse_time_of_day(job.settings.at))
-    make_due(job, next_time_of_day(*minutes, since).value, "schedule");
-  else if (job.settings.every != 0)
-    make_due(job, now.value + static_cast<std::int64_t>(job.settings.every) * 1000, "schedule");
+  if (const auto next = next_scheduled_time(job.settings, now, since))
+    make_due(job, next->value, "schedule");
 }
 
 /// The longest time from the event that sets the job's due time to that time.

@@ -1,7 +1,10 @@
 #include "actors/store/content/stretches.hpp"
 
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/gate/paused_node.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "actors/store/content/changes.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -56,9 +59,13 @@ std::string file_label(const std::string& collection_name, const std::string& pa
   return label;
 }
 
-bool is_continued_by(const queue::queue_job& job, const stretch& s) {
-  return job.running && job.settings.kind == "folder" && job.owner == s.record.owner
+bool belongs_to(const queue::queue_job& job, const stretch& s) {
+  return job.settings.kind == "folder" && job.owner == s.record.owner
          && s.name.file.starts_with(file_label(job.settings.target, {}));
+}
+
+bool is_continued_by(const queue::queue_job& job, const stretch& s) {
+  return job.running && belongs_to(job, s);
 }
 
 result<std::vector<stretch>> list(const records::reader& state) {
@@ -84,6 +91,27 @@ result<transaction_builder> remove_all(const records::reader& state, std::span<c
     if (content removed; std::ranges::find(ids, each.record.id) != ids.end())
       WEIR_CHECK(batch.add(weir::remove(batch, {each.record.owner, each.record.id}, when.now, when, removed)));
   return std::move(batch).take();
+}
+
+result<transaction_builder> remove_unsent(const records::reader& state,
+                                          const std::function<bool(const stretch&)>& is_selected,
+                                          const clock_reading& when) {
+  const auto is_accepted = [](const deal& d) { return grade(d).stage >= copy_stage::proposed; };
+  WEIR_TRY(const auto all, list(state));
+  std::vector<content_id> unsent;
+  for (const auto& each : all) {
+    if (each.name.is_kept || !is_selected(each))
+      continue;
+    WEIR_TRY(const auto places, places_of(state, each.record.id));
+    bool is_sent = places.old.has_value();
+    for (const auto& at : places.parts) {
+      WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
+      is_sent = is_sent || std::ranges::any_of(deals, is_accepted);
+    }
+    if (!is_sent)
+      unsent.push_back(each.record.id);
+  }
+  return remove_all(state, unsent, when);
 }
 
 result<transaction_builder> remove_expired(const records::reader& state, const clock_reading& when) {

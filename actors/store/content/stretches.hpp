@@ -35,7 +35,9 @@ content_id make_id(const std::string& uuid);
 /// `COLLECTION/PATH`, without control characters.
 std::string file_label(const std::string& collection_name, const std::string& path);
 
-/// Whether the job is running, and stores into the collection of the stretch's file.
+/// Whether the job stores into the collection of the stretch's file.
+bool belongs_to(const queue::queue_job& job, const stretch& s);
+/// Whether it does, and is running.
 bool is_continued_by(const queue::queue_job& job, const stretch& s);
 
 /// Those that are not removed. One that its owner has renamed or linked into a collection is an ordinary content.
@@ -43,6 +45,10 @@ result<std::vector<stretch>> list(const records::reader& state);
 /// Removes those of `ids` that are still stretches.
 result<transaction_builder> remove_all(const records::reader& state, std::span<const content_id> ids,
                                        const clock_reading& when);
+/// Removes the selected stretches of which no provider has accepted a copy, so that they are not sent.
+result<transaction_builder> remove_unsent(const records::reader& state,
+                                          const std::function<bool(const stretch&)>& is_selected,
+                                          const clock_reading& when);
 /// Removes the stretches of the files that no job has continued for `max_idle_time`, at most 1,024. A running job
 /// may wait for room for longer than that.
 result<transaction_builder> remove_expired(const records::reader& state, const clock_reading& when);

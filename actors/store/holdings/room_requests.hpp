@@ -30,7 +30,25 @@ struct await_upload_room {
   using response = bool;
   std::uint64_t size = 0;
   std::shared_ptr<const std::atomic<bool>> cancelled{};
-  bool is_stored = false; ///< the upload is on the disk already, and only its packing needs the room
+};
+
+/// The pause before the next try if there was room by the time of the request to wait for it. The file has then grown,
+/// or competes with another upload.
+inline constexpr std::chrono::milliseconds contended_room_delay{250};
+
+/// For a file in stretches. If the step must wait, the response is true, and comes with the next sample of the free
+/// space or change of a job.
+struct await_stretch_room {
+  static constexpr auto service = service_ids::disk_room;
+  using response = bool;
+  enum class step : std::uint8_t {
+    turn, ///< to begin a stretch, after the uploads that waited at the time `since`
+    block,
+    packing,
+  };
+  step what = step::block;
+  std::uint64_t size = 0;
+  std::chrono::steady_clock::time_point since{};
 };
 
 struct made_room {

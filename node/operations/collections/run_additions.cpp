@@ -1,5 +1,6 @@
 #include "node/operations/collections/run_additions.hpp"
 
+#include "actors/collections/folder_sync/continued_files.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "node/operations/resolve/price_share.hpp"
@@ -40,7 +41,9 @@ public:
       unpacked_.insert(run->number);
     // A file that was stored in stretches was in no bucket, and its pieces were written before its record.
     const auto in_bucket = static_cast<std::uint8_t>(content_state::in_bucket);
-    const auto since = std::ranges::count(stored.life, in_bucket, &moment::state) > 0 ? stored.created : run->started;
+    const auto first_run = std::prev(std::find_if_not(std::next(run), runs_.end(), folder_sync::has_continued_files));
+    const auto since =
+        std::ranges::count(stored.life, in_bucket, &moment::state) > 0 ? stored.created : first_run->started;
     for (const auto& place : places.readable()) {
       WEIR_TRY(const auto p, state_.get<piece>(place.piece));
       if (p.value.created >= since)

@@ -1,4 +1,5 @@
 // The rules of the disk account and of the forecast, without a node.
+#include "actors/disk/upload_claims.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 
@@ -268,6 +269,41 @@ TEST_F(upkeep_rules, what_cannot_work_is_a_problem) {
   EXPECT_THAT(forecast_upkeep(archive(), capacity, epoch{0}).problem.message, testing::HasSubstr("The link"));
   capacity.room = 9 * gib;
   EXPECT_THAT(forecast_upkeep(archive(), capacity, epoch{0}).problem.message, testing::HasSubstr("needs 10.0 GiB"));
+}
+
+/// When a file in stretches lets other uploads have the room.
+struct stretch_turns : testing::Test {
+  using seconds = std::chrono::seconds;
+  std::uint64_t room = 0;
+  upload_claims claims{[this](std::uint64_t size) {
+    return size <= room ? status{} : size > 100 ? fail(errc::disk_full) : fail(errc::overloaded, "", disk_wait_value);
+  }};
+
+  static upload_claims::time_point at(int second) { return upload_claims::time_point{seconds{second}}; }
+};
+
+TEST_F(stretch_turns, an_earlier_upload_gets_the_room_and_the_time_to_write) {
+  EXPECT_FALSE(claims.check(10, at(0)));
+  room = 9;
+  EXPECT_FALSE(claims.is_turn_of_stretch(5, at(1), at(1)));
+  room = 10;
+  EXPECT_TRUE(claims.check(10, at(2)));
+  EXPECT_FALSE(claims.is_turn_of_stretch(5, at(1), at(3)));
+  room = 15;
+  EXPECT_TRUE(claims.is_turn_of_stretch(5, at(1), at(3)));
+  room = 0;
+  EXPECT_FALSE(claims.check(10, at(4))); // the next file of the same size
+  EXPECT_TRUE(claims.is_turn_of_stretch(5, at(1), at(8)));
+  EXPECT_FALSE(claims.is_turn_of_stretch(5, at(8), at(8)));
+}
+
+TEST_F(stretch_turns, an_upload_that_gives_up_or_can_never_fit_holds_nothing_back) {
+  EXPECT_FALSE(claims.check(200, at(0)));
+  EXPECT_TRUE(claims.is_turn_of_stretch(5, at(1), at(1)));
+  EXPECT_FALSE(claims.check(10, at(2)));
+  EXPECT_FALSE(claims.check(10, at(50)));
+  EXPECT_FALSE(claims.is_turn_of_stretch(5, at(3), at(100)));
+  EXPECT_TRUE(claims.is_turn_of_stretch(5, at(3), at(110)));
 }
 
 } // namespace
