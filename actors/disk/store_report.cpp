@@ -6,6 +6,7 @@
 #include "actors/model/replicas/pins.hpp"
 #include "actors/store/encryption/seed_check.hpp"
 #include "actors/store/holdings/holdings.hpp"
+#include "actors/store/holdings/pieces/pack_swap.hpp"
 #include "actors/store/holdings/pin_holders.hpp"
 #include "actors/store/holdings/stored_copies.hpp"
 #include "actors/store/local_store/losses.hpp"
@@ -27,6 +28,7 @@ status find_missing(block_store& blocks, const content& c, const store_check_opt
   auto open = [&](const cid& id, std::vector<cid>& links) -> status {
     if (o.go_on)
       WEIR_CHECK(o.go_on());
+    const std::shared_lock no_swap{pack_swap_mutex};
     bool leaf = id.codec() == codec::raw;
     if (leaf && blocks.has(id))
       return {};
@@ -77,6 +79,7 @@ status find_lost(const records::record_store& records, store_report& out) {
 status find_incomplete_pins(const block_store& blocks, const records::record_store& records, store_report& out) {
   WEIR_TRY(const auto holders, pin_holders(records));
   for (const auto& holder : holders) {
+    const std::shared_lock no_swap{pack_swap_mutex};
     WEIR_TRY(const auto missing, missing_blocks_of(records, blocks, holder, named_of_each));
     WEIR_TRY(const auto pinned, pin_of_holder(records, holder));
     for (const auto& id : pinned ? missing : std::vector<cid>{})

@@ -4,6 +4,7 @@
 #include "actors/model/replicas/pins.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/pieces/car_states.hpp"
+#include "actors/store/holdings/pieces/pack_swap.hpp"
 #include "actors/store/holdings/pieces/plain_packs.hpp"
 #include "storage/blocks/unusable_copy.hpp"
 #include "storage/pieces/piece_cid.hpp"
@@ -208,8 +209,10 @@ status piece_shelf::put_up(const cid& piece, bool another) {
   auto known = blocks().pack_at(file);
   if (known && !known->missing && !another)
     return {};
-  if (known)
-    WEIR_CHECK(blocks().drop_pack(file)); // it is back under its name: read it anew
+  if (!known)
+    return blocks().add_pack(file, false);
+  const std::lock_guard swap{pack_swap_mutex};
+  WEIR_CHECK(blocks().drop_pack(file)); // it is back under its name: read it anew
   return blocks().add_pack(file, false);
 }
 

@@ -1,8 +1,11 @@
 // Contents that move to another piece keep their bytes, although the old piece's file then goes without other evidence.
 #include "actors/datasets/replication/car_padder.hpp"
+#include "actors/disk/store_report.hpp"
 #include "actors/store/local_store/salvage.hpp"
 #include "actors/store/pieces/leaving_contents.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
+
+#include <thread>
 
 namespace weir::test {
 namespace {
@@ -138,6 +141,20 @@ TEST_F(leaving_contents, are_salvaged_as_far_as_the_disk_has_room) {
   EXPECT_EQ(refused.error().code, errc::disk_full);
   free_bytes = 500'000;
   EXPECT_EQ(salvage().value_or({}), std::set{kept.id});
+}
+
+TEST_F(leaving_contents, are_not_missing_for_a_check_while_their_piece_file_is_swapped) {
+  pack_two_contents();
+  piece_shelf shelf{std::make_shared<block_ledger>(records, blocks), providers->piece_folder};
+  const std::jthread swapper{[&](const std::stop_token& stop) {
+    while (!stop.stop_requested())
+      EXPECT_TRUE(shelf.put_up(old_piece, true));
+  }};
+  for (int i = 0; i < 20; ++i) {
+    const auto report = check_whole_store(*blocks, *records, {});
+    ASSERT_TRUE(report) << to_string(report.error());
+    ASSERT_TRUE(report->whole()) << report->missing.size() << " blocks are missing";
+  }
 }
 
 TEST_F(leaving_contents, a_car_is_not_padded_without_the_file_that_another_member_has) {
