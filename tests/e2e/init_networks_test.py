@@ -108,6 +108,7 @@ def a_terminal_gets_the_price_the_offers_and_a_check_of_the_words(folder: pathli
         check(status == 0 and "\n> " not in screen and "auto-deposit" not in config.read_text(), screen)
         status, screen = at_terminal([*init_words(network), "--force", "--yes", "--budget", "5USDFC", "--set", "keep-free=2GiB"], home)
         check({"keep-free", "min-free", "offload-early"} & set(tomllib.loads(config.read_text())) == {"keep-free"}, screen)
+        check("does not set `min-free` and `offload-early`" in screen, screen)
 
 
 def a_chosen_keep_free_keeps_what_goes_with_it(folder: pathlib.Path) -> None:

@@ -141,11 +141,15 @@ bool has_asked(context& c) {
 
 /// What goes with `keep-free` on a named network: `min-free` is a quarter of it, up to its usual size. `--set` changes
 /// only the setting that it names, so it gets neither.
-status add_disk_limits(const context& c, const std::string& keep_free, setting_list& chosen) {
+status add_disk_limits(context& c, const std::string& keep_free, setting_list& chosen) {
   node_options options;
   WEIR_CHECK(apply_setting(options, "keep-free", keep_free));
   const auto overrides = [](const std::string& text) { return text.starts_with("keep-free="); };
-  if (options.keep_free == 0 || std::ranges::any_of(c.given().all("set"), overrides))
+  if (std::ranges::any_of(c.given().all("set"), overrides)) {
+    c.note("`--set keep-free` does not set `min-free` and `offload-early`. `--keep-free SIZE` chooses all three.");
+    return {};
+  }
+  if (options.keep_free == 0)
     return {};
   WEIR_TRY(const auto usual, parse_size(named_min_free));
   const auto quarter = options.keep_free / 4;
