@@ -303,7 +303,7 @@ private:
                              parts.pieces.parent_path()};
     if (!clustered() && options.core && parts.free_disk && disk_settings().keep_free != 0)
       made.stretches = std::make_shared<const queue::stretch_parts>(
-          queue::stretch_parts{ledger, actors.piece_fetcher, options.pieces, options.buckets.threshold});
+          queue::stretch_parts{ledger, actors.piece_fetcher, options.pieces, options.buckets.threshold, shelf});
     return made;
   }
 

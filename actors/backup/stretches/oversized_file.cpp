@@ -10,6 +10,7 @@
 #include "actors/model/verdict/verdict.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "actors/store/piece_reader/block_offsets_loader.hpp"
+#include "actors/store/pieces/reuse_checks.hpp"
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/directory.hpp"
 #include "messages/support/log.hpp"
@@ -115,7 +116,7 @@ task<nothing> oversized_file::begin_reading() {
     if (settings_.is_own(each))
       WEIR_AWAIT_CHECK(await_pieces(each.record.id));
   WEIR_CO_TRY(stretch_size_, choose_stretch_size());
-  WEIR_CO_TRY(const auto parts, find_usable_parts(*job_.d.look(), settings_));
+  WEIR_CO_TRY(const auto parts, find_usable_parts(*job_.d.look(), *job_.parts.shelf, settings_));
   reading_.emplace(reading{piece_usage{block_index{job_.d.commits.records}, stretch_size_}});
   for (const auto& at : parts)
     reading_->usage.offer(at);
@@ -342,6 +343,10 @@ task<nothing> oversized_file::record() {
   if (!chunker_.empty())
     finished.entry.headers.push_back({std::string{collections::chunker_header}, chunker_});
   WEIR_CO_TRY(finished.parts, reading_->usage.placements(made.cid));
+  may_repeat_ = true;
+  WEIR_AWAIT(const auto failing, find_failing_pieces(job_.self, job_.d, *job_.parts.shelf, finished.pieces()));
+  if (!failing.empty())
+    co_return lost_piece_error();
   if (file_.displaces) {
     const collections::displace_request request{{{settings_.into.id.value}, file_.path}};
     WEIR_AWAIT_CHECK(job_.d.directory->ask(job_.self, collections::displace_request::service, {}, request));
@@ -350,7 +355,6 @@ task<nothing> oversized_file::record() {
     return record_file(job_.d, state, settings_, finished);
   };
   crash_point("stretch.before_file");
-  may_repeat_ = true;
   WEIR_AWAIT_CHECK(commit(build));
   crash_point("stretch.after_file");
   co_return nothing{};

@@ -29,8 +29,8 @@ struct stretch_job {
 
 class oversized_file {
 public:
-  static constexpr std::size_t max_pieces = 2048; ///< of one file
-  static constexpr int max_reads = 5;             ///< in one run
+  static constexpr std::size_t max_pieces = draining::max_pieces;
+  static constexpr int max_reads = 5; ///< in one run
   /// The stretches of a file that no run finishes have at most so many times its size.
   static constexpr std::uint64_t max_stretch_excess = 2;
 

@@ -31,7 +31,7 @@ result<bool> piece_usage::use(const file_block& block) {
   const file_block noted{block.id, block.offset, block.size, block.is_leaf() ? bytes{} : block.data};
   if (best->blocks.emplace(offset, noted).second)
     best->bytes += block.size;
-  if (!best->is_sparse() && best->bytes * min_share >= stretch_size_) {
+  if (draining::always_stays(best->sizes(), stretch_size_)) {
     best->stays = true;
     best->blocks.clear();
   }
@@ -40,7 +40,9 @@ result<bool> piece_usage::use(const file_block& block) {
 
 bool piece_usage::is_well_used(const cid& piece_id) const {
   const auto found = shares_.find(piece_id);
-  return found != shares_.end() && found->second.is_used() && !found->second.is_sparse();
+  if (found == shares_.end() || !found->second.is_used())
+    return false;
+  return found->second.stays || !draining::is_little_of(found->second.bytes, found->second.at.length);
 }
 
 std::size_t piece_usage::used_pieces() const {
@@ -49,22 +51,17 @@ std::size_t piece_usage::used_pieces() const {
 }
 
 std::vector<cid> piece_usage::choose_drained() const {
-  std::vector<cid> chosen;
-  std::vector<const share*> small;
-  for (const auto& [id, each] : shares_) {
-    if (each.blocks.empty())
-      continue;
-    if (each.is_sparse())
-      chosen.push_back(id);
-    else
-      small.push_back(&each);
-  }
-  if (small.size() <= max_small_shares)
-    return chosen;
-  std::ranges::sort(small, {}, &share::bytes);
-  std::uint64_t gathered = 0;
-  for (std::size_t i = 0; i < max_small_shares / 2 && (gathered += small[i]->bytes) <= stretch_size_; ++i)
-    chosen.push_back(small[i]->at.piece);
+  std::vector<cid> pieces, chosen;
+  std::vector<draining::share> sizes;
+  for (const auto& [id, each] : shares_)
+    if (!each.blocks.empty()) {
+      pieces.push_back(id);
+      sizes.push_back(each.sizes());
+    }
+  const auto drains = draining::choose(sizes, stretch_size_);
+  for (std::size_t i = 0; i < pieces.size(); ++i)
+    if (drains[i])
+      chosen.push_back(pieces[i]);
   return chosen;
 }
 

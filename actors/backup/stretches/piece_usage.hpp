@@ -1,5 +1,6 @@
 #pragma once
 // Finds the blocks of one file in the pieces that it may use, and keeps which of those it needs.
+#include "actors/model/pieces/draining.hpp"
 #include "actors/store/holdings/pieces/block_index.hpp"
 #include "messages/types/records.hpp"
 
@@ -18,12 +19,7 @@ struct file_block {
 
 class piece_usage {
 public:
-  /// A piece drains if the file needs less than one part in so many of it.
-  static constexpr std::uint64_t min_share = 8;
-  /// Beyond so many small shares, up to half as many of the smallest are stored again together.
-  static constexpr std::size_t max_small_shares = 64;
-
-  /// A share is small below an eighth of `stretch_size`.
+  /// `stretch_size` is the full piece of the draining rule.
   piece_usage(block_index index, std::uint64_t stretch_size) : index_{std::move(index)}, stretch_size_{stretch_size} {}
 
   /// The file may use the piece of this placement.
@@ -55,7 +51,7 @@ private:
     std::map<std::uint64_t, file_block> blocks{}; ///< by their offsets in the piece, unless it `stays`
 
     bool is_used() const { return stays || !blocks.empty(); }
-    bool is_sparse() const { return !stays && bytes * min_share < at.length; }
+    draining::share sizes() const { return {bytes, bytes, at.length}; }
   };
 
   block_index index_;

@@ -1,6 +1,7 @@
 #pragma once
 #include "actors/model/pieces/options.hpp"
 #include "actors/store/holdings/ledger.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "messages/actors/fetch.hpp"
 
 namespace weir::queue {
@@ -11,6 +12,7 @@ struct stretch_parts {
   fetcher_actor fetcher;
   piece_options pieces;
   std::uint64_t bucket_size = 0;
+  std::shared_ptr<piece_shelf> shelf;
 };
 
 } // namespace weir::queue

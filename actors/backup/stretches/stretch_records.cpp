@@ -8,13 +8,14 @@
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
-#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/encryption/data_reduction.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/gate/reused_parts.hpp"
 #include "actors/store/content/changes.hpp"
 #include "actors/store/holdings/usage.hpp"
+#include "actors/store/pieces/reuse_checks.hpp"
 #include "storage/records/transaction_batch.hpp"
 #include "storage/records/version_tables.hpp"
 
@@ -46,10 +47,7 @@ result<bool> has_one_owner(const records::reader& state, const cid& piece_id, co
 
 /// The file's own stretches, and the other ones of its owner whose pieces it keeps.
 result<std::vector<content_id>> find_replaced(const records::reader& state, const file_settings& file,
-                                              const std::vector<placement>& parts) {
-  std::set<cid> pieces;
-  for (const auto& at : parts)
-    pieces.insert(at.piece);
+                                              const std::set<cid>& pieces) {
   const auto is_kept = [&pieces](const placement& at) { return pieces.contains(at.piece); };
   std::vector<content_id> found;
   WEIR_TRY(const auto all, stretches::list(state));
@@ -69,14 +67,14 @@ result<transaction_builder> place_file(const records::reader& state, const file_
   WEIR_TRY(auto t, create_uncharged(state, made));
   std::uint32_t number = 0;
   for (auto at : finished.parts) {
-    WEIR_TRY(const bool can_hold, can_hold_file(state, file, at.piece));
-    if (!can_hold)
-      return fail(errc::changed, "A piece with blocks of the file was lost or removed while the file was read.");
+    WEIR_TRY(auto in, state.get<piece>(at.piece));
+    WEIR_TRY(const bool can, can_build_on(state, in.value, made.providers, file.seed));
+    if (!can)
+      return lost_piece_error();
     at.content = made.id;
     at.part = number++;
     at.parts = static_cast<std::uint32_t>(finished.parts.size());
     t.put(at, static_cast<const placement*>(nullptr));
-    WEIR_TRY(auto in, state.get<piece>(at.piece));
     in.value.copies = made.copies;
     WEIR_CHECK(record_piece(state, in.value, t));
   }
@@ -106,28 +104,26 @@ result<file_settings> read_file_settings(const domain& d, const records::reader&
   return file;
 }
 
-result<bool> can_hold_file(const records::reader& state, const file_settings& file, const cid& piece_id) {
-  WEIR_TRY(const auto found, state.get<piece>(piece_id));
-  const auto& p = found.value;
-  if (!p.encrypted || p.cipher.seed != file.seed || p.providers != file.model.providers
-      || p.state == piece_state::retired)
-    return false;
-  WEIR_TRY(const bool is_unwanted, each_placed_set(state, piece_id, [](const content_set& set, std::uint32_t part) {
-             return part == old_part || set.sample.state == content_state::removed
-                    || set.sample.state == content_state::failed;
-           }));
-  placement at;
-  at.piece = piece_id;
-  WEIR_TRY(const bool is_missing, repair::is_out_of_reach(state, {{at}, {}}));
-  return !is_unwanted && !is_missing;
+std::set<cid> finished_file::pieces() const {
+  std::set<cid> found;
+  for (const auto& at : parts)
+    found.insert(at.piece);
+  return found;
 }
 
-result<std::vector<placement>> find_usable_parts(const records::reader& state, const file_settings& file) {
+error lost_piece_error() {
+  return fail(errc::changed, "A piece with blocks of the file was lost or removed while the file was read.");
+}
+
+result<std::vector<placement>> find_usable_parts(const records::reader& state, const piece_shelf& shelf,
+                                                 const file_settings& file) {
   std::vector<placement> found;
   const auto add = [&](const content_id& id, bool may_be_shared) -> status {
     WEIR_TRY(auto places, places_of(state, id));
     for (auto& at : places.parts) {
-      WEIR_TRY(const bool can_hold, can_hold_file(state, file, at.piece));
+      WEIR_TRY(const auto p, state.get<piece>(at.piece));
+      WEIR_TRY(const bool can_hold,
+               can_build_on(state, p.value, file.model.providers, file.seed, has_intact_file(shelf, p.value)));
       WEIR_TRY(const bool is_own,
                may_be_shared ? stretch_rules::has_one_owner(state, at.piece, file.model.owner) : result<bool>{true});
       if (can_hold && is_own)
@@ -181,7 +177,7 @@ result<transaction_builder> record_file(const domain& d, const records::reader& 
   entry.content = finished.made.id;
   entry.modified = when.time = finished.made.created;
   entry.owns_content = true;
-  WEIR_TRY(const auto replaced, stretch_rules::find_replaced(state, file, finished.parts));
+  WEIR_TRY(const auto replaced, stretch_rules::find_replaced(state, file, finished.pieces()));
   records::transaction_batch batch{state};
   WEIR_CHECK(batch.add(stretch_rules::place_file(state, file, finished)));
   WEIR_CHECK(batch.add(collections::put_entry(batch, entry, {}, when)));

@@ -1,6 +1,7 @@
 #pragma once
 // The rules and transactions of a file that is stored in stretches. Pure functions of a reader.
 #include "actors/store/content/stretches.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/collections.hpp"
 
@@ -23,26 +24,29 @@ struct file_settings {
 result<file_settings> read_file_settings(const domain& d, const records::reader& state, const collection& into,
                                          const std::string& path);
 
-/// Whether the file may be placed in the piece: it has the file's providers and seed, a content still keeps it, and its
-/// bytes are here or a provider may return them.
-result<bool> can_hold_file(const records::reader& state, const file_settings& file, const cid& piece_id);
-/// The placements in such pieces of the owner's stretches, and of the path's newest version. For that version, no other
-/// owner has a content in the piece.
-result<std::vector<placement>> find_usable_parts(const records::reader& state, const file_settings& file);
+/// The placements of the owner's stretches, and of the path's newest version, in the pieces that the file may build on.
+/// For that version, no other owner has a content in the piece.
+result<std::vector<placement>> find_usable_parts(const records::reader& state, const piece_shelf& shelf,
+                                                 const file_settings& file);
 
 /// Creates the stretch in a closed bucket of its own, so that it is packed at once and shares no piece.
 result<transaction_builder> record_stretch(const domain& d, const records::reader& state, const file_settings& file,
                                            content made, const bucket_id& id);
+
+/// The file has to be read again.
+error lost_piece_error();
 
 /// A file whose blocks are all in pieces.
 struct finished_file {
   content made;
   collection_entry entry;
   std::vector<placement> parts; ///< of other contents, one for each piece
+
+  std::set<cid> pieces() const;
 };
 
 /// Creates the content as an offloaded one with its entry, places it in the pieces, and removes the stretches.
-/// errc::changed if a piece can no longer hold it.
+/// errc::changed if it may no longer build on a piece.
 result<transaction_builder> record_file(const domain& d, const records::reader& state, const file_settings& file,
                                         const finished_file& finished);
 

@@ -1,6 +1,7 @@
 #pragma once
-// A new version of a large file can leave the leaves that have not changed in the pieces of its previous version. It is
-// then a split content, whose last parts lie in those pieces. Pure functions of a reader.
+// The reuse rule. A new version of a large file can leave its unchanged blocks in earlier pieces, whether it is packed
+// or stored in stretches. It is then a split content with a part in each of them. Pure functions of a reader.
+#include "actors/model/grade/copy_grade.hpp"
 #include "storage/records/reader.hpp"
 
 namespace weir {
@@ -17,12 +18,22 @@ inline bool awaits_first_copies(const content& c) {
   return c.state >= content_state::packed && c.state < content_state::active;
 }
 
-/// Whether a new content may depend on the piece: it has as many sound copies as the content needs. A copy that is
-/// final on chain counts before its first proof, because the content is not safe until then. So do copies that are
-/// still being made from the piece's file, if `has_file` says that this is intact.
-result<bool> can_reuse_piece(const records::reader& state, const piece& p, const content& c, bool has_file);
+/// Whether the records say that the piece has an undamaged file. That of a retired piece is about to be deleted.
+inline bool keeps_its_file(const piece& p) {
+  return p.local && p.state != piece_state::retired && p.problem.code != errc::corrupt;
+}
 
-/// errc::changed if the piece has given up its copies since `can_reuse_piece`. The transaction that places the content
+/// Whether a warm copy has reached the stage, and nothing but the age of its evidence speaks against it. That is no
+/// doubt here, or the first run after a holiday would send everything again.
+result<bool> has_sound_copy(const records::reader& state, const cid& piece_id, copy_stage from = copy_stage::activated);
+
+/// Whether a version with these providers may build on the piece. It may while the piece has its file or one sound
+/// copy, from which the repair rule makes the others. `seed` is the present one: its words alone must open the piece.
+/// `has_file` is false if the file is known to be missing or damaged.
+result<bool> can_build_on(const records::reader& state, const piece& p, const provider_filter& providers,
+                          const std::string& seed, bool has_file = true);
+
+/// errc::changed if the content may no longer build on the piece of this part. The transaction that places the content
 /// must write the piece's record, so that a concurrent release conflicts.
 status check_reused_part(const records::reader& state, const content& c, const placement& at);
 

@@ -1,5 +1,6 @@
 #include "actors/store/pieces/block_reuse.hpp"
 
+#include "actors/model/pieces/draining.hpp"
 #include "actors/model/pieces/encrypted_plan.hpp"
 
 #include <algorithm>
@@ -11,6 +12,8 @@ namespace block_reuse {
 
 /// The most that one reused piece adds to a content's line in the name list.
 constexpr std::uint64_t listed_piece_size = 320;
+/// The size of a full piece for the draining rule, whatever the providers of one night take.
+constexpr std::uint64_t full_piece = 1 << 30;
 
 /// What one earlier piece has of a file.
 struct share {
@@ -45,12 +48,11 @@ std::map<cid, file> group_by_root(std::vector<content_blocks>& contents, const p
 /// The previous version that serves all the twins, or null.
 const previous_version* common_version(const file& f, const previous_versions& previous) {
   const previous_version* best = nullptr;
-  const auto rank = [](const previous_version& v) { return std::pair{v.copies, v.parts.size()}; };
   for (const auto* twin : f.twins) {
     const auto found = previous.find(twin->content);
     if (found == previous.end() || twin->owner != f.twins[0]->owner)
       return nullptr;
-    if (best == nullptr || rank(found->second) > rank(*best))
+    if (best == nullptr || found->second.parts.size() > best->parts.size())
       best = &found->second;
   }
   return best;
@@ -82,17 +84,26 @@ status find_shares(file& f, const previous_version& before, const block_locator&
   return {};
 }
 
-/// Drops the smallest shares of a file that lies in too many pieces.
-void limit_shares(file& f, const piece_options& options, const reuse_limits& limits) {
+void drop_drained_shares(file& f, const std::map<cid, taken_leaves>& taken) {
+  std::vector<draining::share> sizes;
+  for (const auto& each : f.shares)
+    sizes.push_back({each.bytes, taken.at(each.part->piece).bytes, each.part->length});
+  const auto drains = draining::choose(sizes, full_piece);
+  auto all = std::exchange(f.shares, {});
+  for (std::size_t i = 0; i < all.size(); ++i)
+    if (!drains[i])
+      f.shares.push_back(std::move(all[i]));
+}
+
+/// Drops the smallest shares that the name list has no room for.
+void limit_shares(file& f, const piece_options& options) {
   std::ranges::stable_sort(f.shares, std::greater{}, &share::bytes);
-  const auto small = static_cast<std::size_t>(
-      std::ranges::count_if(f.shares, [&limits](const share& s) { return s.bytes < limits.small_share; }));
-  auto kept = f.shares.size() - (small > limits.max_small_shares ? small - limits.max_small_shares / 2 : 0);
+  auto kept = f.shares.size();
   for (const auto* twin : f.twins) {
     const auto room = room_for_names(*twin, options);
     kept = std::min<std::uint64_t>(kept, (room - std::min(room, twin->names)) / listed_piece_size);
   }
-  f.shares.resize(std::min(kept, limits.max_pieces));
+  f.shares.resize(std::min(kept, draining::max_pieces));
 }
 
 void omit_shares(const file& f, reused_parts& out) {
@@ -115,8 +126,7 @@ void omit_shares(const file& f, reused_parts& out) {
 } // namespace block_reuse
 
 result<reused_parts> omit_reused_leaves(std::vector<content_blocks>& contents, const previous_versions& previous,
-                                        const block_locator& locate, const piece_options& options,
-                                        const reuse_limits& limits) {
+                                        const block_locator& locate, const piece_options& options) {
   auto files = block_reuse::group_by_root(contents, previous);
   std::map<cid, block_reuse::taken_leaves> taken;
   for (auto& [root, f] : files)
@@ -124,10 +134,8 @@ result<reused_parts> omit_reused_leaves(std::vector<content_blocks>& contents, c
       WEIR_CHECK(block_reuse::find_shares(f, *before, locate, taken));
   reused_parts reused;
   for (auto& [root, f] : files) {
-    std::erase_if(f.shares, [&](const block_reuse::share& s) {
-      return taken.at(s.part->piece).bytes * limits.min_share < s.part->length;
-    });
-    block_reuse::limit_shares(f, options, limits);
+    block_reuse::drop_drained_shares(f, taken);
+    block_reuse::limit_shares(f, options);
     if (!f.shares.empty())
       block_reuse::omit_shares(f, reused);
   }

@@ -1,10 +1,12 @@
 #include "actors/store/pieces/packed_before.hpp"
 
+#include "actors/model/contents/entry_chunker.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 
 #include <algorithm>
@@ -82,7 +84,11 @@ result<bool> piece_dedup::can_take(const cid& id, const content& c) {
 result<std::vector<placement>> piece_dedup::usable_places(const content_id& twin, const content& c) {
   WEIR_TRY(auto places, places_of(state_, twin));
   for (const auto& at : places.parts) {
-    WEIR_TRY(const bool can, can_take(at.piece, c));
+    WEIR_TRY(bool can, can_take(at.piece, c));
+    const auto& p = pieces_.at(at.piece).record;
+    if (can && p.encrypted && p.providers.is_warm() && (at.parts > 1 || c.size >= min_large_file)) {
+      WEIR_TRY(can, can_build_on(state_, p, c.providers, p.cipher.seed)); // such a duplicate is a version too
+    }
     if (!can)
       return std::vector<placement>{};
   }

@@ -11,6 +11,7 @@
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/store/pieces/content_names.hpp"
+#include "actors/store/pieces/reuse_checks.hpp"
 #include "messages/support/log.hpp"
 #include "storage/ipld/links.hpp"
 
@@ -122,15 +123,16 @@ struct previous_version_loader::search {
   std::size_t leaves = 0;
   bool is_offline = false; ///< no provider is asked, because a failed read would make its copy doubtful
 
-  /// The pieces of a replaced seed are left to drain, because the present words alone do not open them.
+  bool can_check = false; ///< the copies of an offloaded piece
+
   result<std::vector<placement>> reusable(const piece_shelf& shelf, const content& c,
                                           std::vector<placement> parts) const {
     std::vector<placement> found;
     for (auto& at : parts) {
       WEIR_TRY(const auto p, state.get<piece>(at.piece));
-      const bool has_file = shelf.has_whole(p.value) && shelf.known_good(at.piece).value_or(true);
-      WEIR_TRY(const bool can, can_reuse_piece(state, p.value, c, has_file));
-      if (can && p.value.cipher.seed == seed && p.value.bucket != c.bucket && !unreadable.contains(at.piece))
+      const bool has_file = has_intact_file(shelf, p.value);
+      WEIR_TRY(const bool can, can_build_on(state, p.value, c.providers, seed, has_file));
+      if (can && (has_file || can_check) && p.value.bucket != c.bucket && !unreadable.contains(at.piece))
         found.push_back(std::move(at));
     }
     return found;
@@ -139,7 +141,7 @@ struct previous_version_loader::search {
 
 previous_version_loader::previous_version_loader(caf::scheduled_actor* self, const domain& d,
                                                  std::shared_ptr<piece_shelf> shelf, const fetcher_actor& fetcher)
-    : domain_{d}, shelf_{std::move(shelf)}, can_fetch_{static_cast<bool>(fetcher)},
+    : self_{self}, domain_{d}, shelf_{std::move(shelf)}, can_fetch_{static_cast<bool>(fetcher)},
       traffic_{provider_traffic::of_actor(self, domain_, fetcher)}, offsets_{self, d, fetcher} {}
 
 task<previous_versions> previous_version_loader::load(std::vector<content_id> ids) {
@@ -154,6 +156,7 @@ task<previous_versions> previous_version_loader::load(std::vector<content_id> id
   search from{*state, keys->seed, std::make_shared<piece_reader>(traffic_)};
   const auto began = domain_.world.wall();
   from.is_offline = (!domain_.cluster || domain_.cluster->leading) && was_offline_since(domain_.world, began);
+  from.can_check = can_fetch_;
   for (const auto& id : ids) {
     WEIR_CO_TRY(const auto c, state->find<content>(id));
     WEIR_CO_TRY(const bool may_reuse, c ? earlier_files::may_reuse(*state, c->value) : result<bool>{false});
@@ -166,13 +169,20 @@ task<previous_versions> previous_version_loader::load(std::vector<content_id> id
     if (!loaded)
       spdlog::warn("content {} is packed whole, because its previous version cannot be read: {}", id.value,
                    to_string(loaded.error()));
-    found.emplace(id, loaded ? *std::move(loaded) : previous_version{c->value.copies});
+    found.emplace(id, loaded ? *std::move(loaded) : previous_version{});
   }
+  std::set<cid> pieces;
+  for (const auto& [id, version] : found)
+    for (const auto& at : version.parts)
+      pieces.insert(at.piece);
+  WEIR_AWAIT(const auto failing, find_failing_pieces(self_, domain_, *shelf_, std::move(pieces)));
+  for (auto& [id, version] : found)
+    std::erase_if(version.parts, [&failing](const placement& at) { return failing.contains(at.piece); });
   co_return std::move(found);
 }
 
 task<previous_version> previous_version_loader::load_version(search& from, content c) {
-  previous_version found{c.copies};
+  previous_version found;
   WEIR_CO_TRY(const auto before, earlier_files::newest_packed(from.state, from.history, c));
   WEIR_CO_TRY(found.parts, from.reusable(*shelf_, c, before.parts));
   if (found.parts.empty())

@@ -30,6 +30,7 @@ private:
   task<std::vector<cid>> read_leaves(search& from, cid root);
   task<bytes> read_node(search& from, cid id);
 
+  caf::scheduled_actor* self_;
   domain domain_;
   std::shared_ptr<piece_shelf> shelf_;
   bool can_fetch_;

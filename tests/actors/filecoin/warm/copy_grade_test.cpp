@@ -105,11 +105,9 @@ TEST_F(copy_grades, a_pull_uses_any_copy_that_has_not_failed_its_check) {
 TEST_F(copy_grades, reuse_tolerates_only_old_evidence) {
   step = 37; // each combination is a commit
   held.encrypted = true;
-  auto version = add_content("a", 1);
-  version.providers = held.providers;
   const auto can_reuse = [&](const deal& d) {
     save(d);
-    return can_reuse_piece(*store->snapshot(), held, version, false).value_or(false);
+    return can_build_on(*store->snapshot(), held, held.providers, held.cipher.seed, false).value_or(false);
   };
   EXPECT_EQ(tolerated_by(can_reuse), "unchecked old-check unread");
 }

@@ -2,6 +2,7 @@
 
 #include "actors/model/budgets/piece_shares.hpp"
 #include "actors/model/gate/reused_parts.hpp"
+#include "actors/model/pieces/draining.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/support/temp_dir.hpp"
@@ -23,7 +24,7 @@ cid reuse_cid(const std::string& name) {
 struct leaf_reuse : testing::Test {
   std::vector<content_blocks> contents{
       {content_id{"new"}, reuse_cid("root"), {{reuse_cid("root"), 100}}, owner_id{"ann"}}};
-  previous_versions previous{{content_id{"new"}, {2}}};
+  previous_versions previous{{content_id{"new"}, {}}};
   std::map<cid, block_place> index;
 
   void add_piece(std::uint64_t used_leaves, std::uint64_t all_leaves, bool is_of_version = true) {
@@ -43,7 +44,7 @@ struct leaf_reuse : testing::Test {
     contents.push_back(contents[0]);
     contents[1].content = content_id{"twin"};
     contents[1].owner = owner_id{owner};
-    previous[contents[1].content] = {2};
+    previous[contents[1].content] = {};
   }
 
   reused_parts omit() {
@@ -75,6 +76,13 @@ TEST_F(leaf_reuse, packs_the_smallest_of_too_many_shares_again) {
     add_piece(i < 32 ? 2 : 1, 2);
   EXPECT_EQ(omit().at(content_id{"new"}).size(), 33U);
   EXPECT_EQ(contents[0].blocks.size(), 1U + 33U);
+}
+
+TEST(piece_draining, stores_at_most_one_full_piece_of_small_shares_again) {
+  const std::vector<draining::share> shares(100, {10, 10, 10});
+  EXPECT_EQ(std::ranges::count(draining::choose(shares, 200), true), 20);
+  EXPECT_EQ(std::ranges::count(draining::choose(shares, 80), true), 0);
+  EXPECT_EQ(std::ranges::count(draining::choose(std::span{shares}.first(64), 200), true), 0);
 }
 
 TEST_F(leaf_reuse, serves_the_twins_of_one_owner_alike) {
@@ -125,12 +133,12 @@ struct reused_piece_records : testing::Test {
     EXPECT_TRUE(store->commit(t.take(), unix_ms{1}));
     return store->snapshot();
   }
-  bool can_reuse() { return *can_reuse_piece(*saved(), earlier, version, true); }
+  bool can_reuse(bool has_file = true) { return *can_build_on(*saved(), earlier, version.providers, {}, has_file); }
 };
 
-TEST_F(reused_piece_records, every_copy_must_be_sound) {
+TEST_F(reused_piece_records, one_sound_copy_or_the_file_will_do) {
   EXPECT_TRUE(can_reuse());
-  const auto sound = copies[1];
+  const auto other = copies[0], sound = copies[1];
   const std::vector<std::function<void(deal&)>> defects{[](deal& d) {
                                                           d.check_problem = {errc::corrupt, "Wrong bytes."};
                                                         },
@@ -143,23 +151,36 @@ TEST_F(reused_piece_records, every_copy_must_be_sound) {
                                                         [](deal& d) { d.end = epoch{90'000}; },
                                                         [](deal& d) { d.state = deal_state::proposed; }};
   for (const auto& add_defect : defects) {
+    SCOPED_TRACE(&add_defect - defects.data());
+    earlier.local = false;
+    copies[0] = other;
     add_defect(copies[1] = sound);
-    EXPECT_FALSE(can_reuse()) << &add_defect - defects.data();
+    EXPECT_TRUE(can_reuse());
+    add_defect(copies[0]);
+    EXPECT_FALSE(can_reuse());
+    earlier.local = true;
+    EXPECT_TRUE(can_reuse());
+    EXPECT_FALSE(can_reuse(false));
   }
-  copies[1] = sound;
-  version.copies = 3;
+  earlier.state = piece_state::retired;
+  EXPECT_FALSE(can_reuse());
+}
+
+TEST_F(reused_piece_records, the_seed_and_the_providers_must_match) {
+  EXPECT_FALSE(*can_build_on(*saved(), earlier, version.providers, "another seed"));
+  version.providers.storage = storage_choice::market;
   EXPECT_FALSE(can_reuse());
 }
 
 TEST_F(reused_piece_records, an_old_proof_is_no_defect) {
-  copies[1].warm.proven_at = epoch{1};
-  EXPECT_TRUE(*can_reuse_piece(*saved(), earlier, version, true));
+  copies[0].warm.proven_at = copies[1].warm.proven_at = epoch{1};
+  EXPECT_TRUE(can_reuse());
 }
 
 TEST_F(reused_piece_records, a_release_during_the_packing_refuses_the_placement) {
   earlier.state = piece_state::retired;
   EXPECT_TRUE(check_reused_part(*saved(), version, part));
-  copies[1].state = deal_state::expired;
+  copies[0].state = copies[1].state = deal_state::expired;
   const auto refused = check_reused_part(*saved(), version, part);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, errc::changed);
