@@ -117,7 +117,10 @@ task<nothing> oversized_file::begin_reading() {
       WEIR_AWAIT_CHECK(await_pieces(each.record.id));
   WEIR_CO_TRY(stretch_size_, choose_stretch_size());
   WEIR_CO_TRY(const auto parts, find_usable_parts(*job_.d.look(), *job_.parts.shelf, settings_));
-  reading_.emplace(reading{piece_usage{block_index{job_.d.commits.records}, stretch_size_}});
+  const auto find_part = [this](const std::vector<cid>& pieces) {
+    return find_other_part(*job_.d.look(), *job_.parts.shelf, settings_, pieces);
+  };
+  reading_.emplace(reading{piece_usage{block_index{job_.d.commits.records}, stretch_size_, find_part}});
   for (const auto& at : parts)
     reading_->usage.offer(at);
   if (parts.empty())

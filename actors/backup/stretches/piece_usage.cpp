@@ -12,8 +12,27 @@ void piece_usage::require(const placement& at) {
   shares_.insert_or_assign(at.piece, share{.at = at, .stays = true});
 }
 
+status piece_usage::offer_one_of(const std::vector<block_place>& places) {
+  std::vector<cid> others;
+  for (const auto& place : places) {
+    if (shares_.contains(place.piece))
+      return {};
+    if (!unusable_.contains(place.piece))
+      others.push_back(place.piece);
+  }
+  if (others.empty())
+    return {};
+  WEIR_TRY(const auto found, used_pieces() < draining::max_pieces ? find_part_(others) : std::optional<placement>{});
+  if (found)
+    offer(*found);
+  else
+    unusable_.insert(others.begin(), others.end());
+  return {};
+}
+
 result<bool> piece_usage::use(const file_block& block) {
   WEIR_TRY(const auto places, index_.find(block.id));
+  WEIR_CHECK(offer_one_of(places));
   share* best = nullptr;
   std::uint64_t offset = 0;
   for (const auto& place : places) {

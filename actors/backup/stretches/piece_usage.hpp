@@ -4,7 +4,9 @@
 #include "actors/store/holdings/pieces/block_index.hpp"
 #include "messages/types/records.hpp"
 
+#include <functional>
 #include <map>
+#include <set>
 
 namespace weir::queue {
 
@@ -19,15 +21,19 @@ struct file_block {
 
 class piece_usage {
 public:
-  /// `stretch_size` is the full piece of the draining rule.
-  piece_usage(block_index index, std::uint64_t stretch_size) : index_{std::move(index)}, stretch_size_{stretch_size} {}
+  /// Returns a placement in one of these pieces that the file may use, if there is one.
+  using part_finder = std::function<result<std::optional<placement>>(const std::vector<cid>&)>;
+
+  /// `stretch_size` is the full piece of the draining rule. `find_part` is asked for blocks that no offered piece has.
+  piece_usage(block_index index, std::uint64_t stretch_size, part_finder find_part)
+      : index_{std::move(index)}, stretch_size_{stretch_size}, find_part_{std::move(find_part)} {}
 
   /// The file may use the piece of this placement.
   void offer(const placement& at);
   /// The file needs that piece, because it was just written for it.
   void require(const placement& at);
 
-  /// Whether an offered piece has the block. The file then needs that piece.
+  /// Whether a usable piece has the block. The file then needs that piece.
   result<bool> use(const file_block& block);
   /// Whether the file needs the piece, and enough of it.
   bool is_well_used(const cid& piece_id) const;
@@ -54,9 +60,13 @@ private:
     draining::share sizes() const { return {bytes, bytes, at.length}; }
   };
 
+  status offer_one_of(const std::vector<block_place>& places);
+
   block_index index_;
   std::uint64_t stretch_size_;
+  part_finder find_part_;
   std::map<cid, share> shares_;
+  std::set<cid> unusable_;
 };
 
 } // namespace weir::queue

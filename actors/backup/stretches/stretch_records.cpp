@@ -45,6 +45,30 @@ result<bool> has_one_owner(const records::reader& state, const cid& piece_id, co
                          [&owner](const content_set& set, std::uint32_t) { return set.sample.owner == owner; });
 }
 
+result<bool> may_use(const records::reader& state, const piece_shelf& shelf, const file_settings& file,
+                     const piece& p) {
+  return can_build_on(state, p, file.model.providers, file.seed, has_intact_file(shelf, p));
+}
+
+/// That of the largest content. Nothing if the piece has a content of another owner, or one that is leaving it.
+result<std::optional<placement>> find_own_placement(const records::reader& state, const cid& piece_id,
+                                                    const owner_id& owner) {
+  std::optional<placement> found;
+  std::uint64_t largest = 0;
+  const auto visit = [&](const content_set& set, std::uint32_t part) -> result<bool> {
+    if (set.sample.owner != owner || part == old_part)
+      return false;
+    if (set.sample.size > largest) {
+      largest = set.sample.size;
+      WEIR_TRY(const auto at, state.get<placement>({set.sample.id, part}));
+      found = at.value;
+    }
+    return true;
+  };
+  WEIR_TRY(const bool is_own, each_placed_set(state, piece_id, visit));
+  return is_own ? found : std::nullopt;
+}
+
 /// The file's own stretches, and the other ones of its owner whose pieces it keeps.
 result<std::vector<content_id>> find_replaced(const records::reader& state, const file_settings& file,
                                               const std::set<cid>& pieces) {
@@ -122,8 +146,7 @@ result<std::vector<placement>> find_usable_parts(const records::reader& state, c
     WEIR_TRY(auto places, places_of(state, id));
     for (auto& at : places.parts) {
       WEIR_TRY(const auto p, state.get<piece>(at.piece));
-      WEIR_TRY(const bool can_hold,
-               can_build_on(state, p.value, file.model.providers, file.seed, has_intact_file(shelf, p.value)));
+      WEIR_TRY(const bool can_hold, stretch_rules::may_use(state, shelf, file, p.value));
       WEIR_TRY(const bool is_own,
                may_be_shared ? stretch_rules::has_one_owner(state, at.piece, file.model.owner) : result<bool>{true});
       if (can_hold && is_own)
@@ -138,6 +161,23 @@ result<std::vector<placement>> find_usable_parts(const records::reader& state, c
   WEIR_TRY(const auto previous, stretch_rules::newest_version(state, file));
   if (!previous.value.empty())
     WEIR_CHECK(add(previous, true));
+  return found;
+}
+
+result<std::optional<placement>> find_other_part(const records::reader& state, const piece_shelf& shelf,
+                                                 const file_settings& file, const std::vector<cid>& pieces) {
+  std::optional<placement> found;
+  unix_ms newest;
+  for (const auto& id : pieces) {
+    WEIR_TRY(const auto p, state.find<piece>(id));
+    if (!p || (found && p->value.created <= newest))
+      continue;
+    WEIR_TRY(const bool may_use, stretch_rules::may_use(state, shelf, file, p->value));
+    WEIR_TRY(const auto at,
+             may_use ? stretch_rules::find_own_placement(state, id, file.model.owner) : std::optional<placement>{});
+    if (at)
+      std::tie(found, newest) = std::pair{at, p->value.created};
+  }
   return found;
 }
 

@@ -29,6 +29,11 @@ result<file_settings> read_file_settings(const domain& d, const records::reader&
 result<std::vector<placement>> find_usable_parts(const records::reader& state, const piece_shelf& shelf,
                                                  const file_settings& file);
 
+/// A placement in the newest of those pieces that the file may build on, that has contents of no other owner, and that
+/// no content is leaving.
+result<std::optional<placement>> find_other_part(const records::reader& state, const piece_shelf& shelf,
+                                                 const file_settings& file, const std::vector<cid>& pieces);
+
 /// Creates the stretch in a closed bucket of its own, so that it is packed at once and shares no piece.
 result<transaction_builder> record_stretch(const domain& d, const records::reader& state, const file_settings& file,
                                            content made, const bucket_id& id);

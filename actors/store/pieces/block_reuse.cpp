@@ -4,14 +4,13 @@
 #include "actors/model/pieces/encrypted_plan.hpp"
 
 #include <algorithm>
+#include <unordered_map>
 #include <unordered_set>
 
 namespace weir {
 
 namespace block_reuse {
 
-/// The most that one reused piece adds to a content's line in the name list.
-constexpr std::uint64_t listed_piece_size = 320;
 /// The size of a full piece for the draining rule, whatever the providers of one night take.
 constexpr std::uint64_t full_piece = 1 << 30;
 
@@ -30,7 +29,7 @@ struct file {
 
 /// The leaves of a piece that this packing has. Several files can have the same one.
 struct taken_leaves {
-  std::unordered_set<std::uint64_t> offsets;
+  std::unordered_set<cid> leaves;
   std::uint64_t bytes = 0;
 };
 
@@ -52,36 +51,31 @@ const previous_version* common_version(const file& f, const previous_versions& p
     const auto found = previous.find(twin->content);
     if (found == previous.end() || twin->owner != f.twins[0]->owner)
       return nullptr;
-    if (best == nullptr || found->second.parts.size() > best->parts.size())
+    if (best == nullptr || found->second.size() > best->size())
       best = &found->second;
   }
   return best;
 }
 
-status find_shares(file& f, const previous_version& before, const block_locator& locate,
-                   std::map<cid, taken_leaves>& taken) {
-  std::map<cid, share> by_piece;
-  for (const auto& at : before.parts)
-    by_piece.try_emplace(at.piece, share{&at});
+void find_shares(file& f, const previous_version& before, std::map<cid, taken_leaves>& taken) {
+  std::unordered_map<cid, std::size_t> share_of;
+  for (const auto& part : before) {
+    for (const auto& leaf : part.leaves)
+      share_of.emplace(leaf, f.shares.size());
+    f.shares.push_back({&part.at});
+  }
   const auto& blocks = f.twins[0]->blocks;
   for (std::size_t i = 1; i < blocks.size(); ++i) { // the root is always packed
-    if (!std::ranges::binary_search(before.leaves, blocks[i].id))
+    const auto found = share_of.find(blocks[i].id);
+    if (found == share_of.end())
       continue;
-    WEIR_TRY(const auto places, locate(blocks[i].id));
-    const auto place = std::ranges::find_if(
-        places, [&](const block_place& at) { return at.length == blocks[i].size && by_piece.contains(at.piece); });
-    if (place == places.end())
-      continue;
-    auto& own = by_piece.at(place->piece);
+    auto& own = f.shares[found->second];
     own.blocks.push_back(i);
-    own.bytes += place->length;
-    auto& all = taken[place->piece];
-    all.bytes += all.offsets.insert(place->offset).second ? place->length : 0;
+    own.bytes += blocks[i].size;
+    auto& all = taken[own.part->piece];
+    all.bytes += all.leaves.insert(blocks[i].id).second ? blocks[i].size : 0;
   }
-  for (auto& [id, found] : by_piece)
-    if (!found.blocks.empty())
-      f.shares.push_back(std::move(found));
-  return {};
+  std::erase_if(f.shares, [](const share& s) { return s.blocks.empty(); });
 }
 
 void drop_drained_shares(file& f, const std::map<cid, taken_leaves>& taken) {
@@ -125,13 +119,13 @@ void omit_shares(const file& f, reused_parts& out) {
 
 } // namespace block_reuse
 
-result<reused_parts> omit_reused_leaves(std::vector<content_blocks>& contents, const previous_versions& previous,
-                                        const block_locator& locate, const piece_options& options) {
+reused_parts omit_reused_leaves(std::vector<content_blocks>& contents, const previous_versions& previous,
+                                const piece_options& options) {
   auto files = block_reuse::group_by_root(contents, previous);
   std::map<cid, block_reuse::taken_leaves> taken;
   for (auto& [root, f] : files)
     if (const auto* before = block_reuse::common_version(f, previous))
-      WEIR_CHECK(block_reuse::find_shares(f, *before, locate, taken));
+      block_reuse::find_shares(f, *before, taken);
   reused_parts reused;
   for (auto& [root, f] : files) {
     block_reuse::drop_drained_shares(f, taken);

@@ -1,30 +1,32 @@
 #pragma once
-// Decides which leaves a packing leaves out because the pieces of a file's previous version have them.
+// Decides which leaves a packing leaves out because earlier pieces have them.
 // docs/internals/block-reuse.md has the rules.
 #include "actors/model/pieces/plan.hpp"
-#include "actors/store/holdings/pieces/block_index.hpp"
+#include "messages/types/records.hpp"
 
-#include <functional>
 #include <map>
 
 namespace weir {
 
-/// What a large file may reuse. Both lists are empty if it has no usable previous version.
-struct previous_version {
-  std::vector<placement> parts{}; ///< of that version, in the pieces that may be reused
-  std::vector<cid> leaves{};      ///< of that version, sorted
+/// The leaves of a new file that it may leave in one piece.
+struct earlier_part {
+  placement at{}; ///< of an earlier file that has some of them
+  std::vector<cid> leaves{};
 };
+/// What a large file may reuse. No leaf and no piece is in it twice.
+using previous_version = std::vector<earlier_part>;
 /// By the new content.
 using previous_versions = std::map<content_id, previous_version>;
 /// The placements of a content in earlier pieces, by the content. Their part numbers are set by `number_reused_parts`.
 using reused_parts = std::map<content_id, std::vector<placement>>;
 
-using block_locator = std::function<result<std::vector<block_place>>(const cid&)>;
+/// The most that one reused piece adds to a content's line in the name list.
+inline constexpr std::uint64_t listed_piece_size = 320;
 
 /// Removes the reused leaves from `contents`, and adds the room that their pieces take in the name list. Contents with
 /// the same root share their blocks, so they reuse leaves only if all are in `previous` and have one owner.
-result<reused_parts> omit_reused_leaves(std::vector<content_blocks>& contents, const previous_versions& previous,
-                                        const block_locator& locate, const piece_options& options);
+reused_parts omit_reused_leaves(std::vector<content_blocks>& contents, const previous_versions& previous,
+                                const piece_options& options);
 
 /// Numbers the reused parts after those of the plans, and raises the count in both. Drops the contents that no plan
 /// has.

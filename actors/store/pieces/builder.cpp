@@ -18,9 +18,12 @@ struct builder_state {
 
   caf::typed_response_promise<built_pieces> load_and_build(build_pieces order) {
     auto answer = self->make_response_promise<built_pieces>();
-    auto loading = versions->load(order.ids);
-    std::move(loading).then([this, answer, order = std::move(order)](const result<previous_versions>& found) mutable {
+    auto borrowed = std::make_shared<cluster::temporary_blocks>(d, shelf->ledger()); // until they are packed
+    auto loading = versions->load(order.ids, *borrowed);
+    std::move(loading).then([this, answer, borrowed = std::move(borrowed),
+                             order = std::move(order)](const result<previous_versions>& found) mutable {
       auto built = found ? build(std::move(order), *found) : result<built_pieces>{found.error()};
+      borrowed.reset();
       built ? answer.deliver(*std::move(built)) : answer.deliver(to_caf(built.error()));
     });
     return answer;

@@ -253,8 +253,7 @@ result<std::vector<content_blocks>> piece_packer::list_all(job& work) {
 result<reused_parts> piece_packer::omit_reused(std::vector<content_blocks>& contents, const job& work) const {
   if (previous_ == nullptr || !work.names)
     return reused_parts{};
-  const auto locate = [this](const cid& block) { return index_.find(block); };
-  return omit_reused_leaves(contents, *previous_, locate, work.options);
+  return omit_reused_leaves(contents, *previous_, work.options);
 }
 
 status piece_packer::write_segment(const planned_segment& s, const std::function<status(bytes_view)>& sink) {

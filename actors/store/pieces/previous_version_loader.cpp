@@ -1,141 +1,89 @@
 #include "actors/store/pieces/previous_version_loader.hpp"
 
 #include "actors/model/cluster/context.hpp"
-#include "actors/model/collections/held_deletions.hpp"
-#include "actors/model/contents/entry_chunker.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/outages.hpp"
-#include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
 #include "actors/model/encryption/data_reduction.hpp"
-#include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/gate/reused_parts.hpp"
-#include "actors/store/pieces/content_names.hpp"
+#include "actors/model/pieces/draining.hpp"
 #include "actors/store/pieces/reuse_checks.hpp"
 #include "messages/support/log.hpp"
 #include "storage/ipld/links.hpp"
 
 #include <algorithm>
+#include <unordered_set>
 
 namespace weir {
 
-namespace earlier_files {
+using earlier_files::file_part;
 
-/// The versions of one path that are considered.
-constexpr std::size_t max_versions = 16;
-/// The overwritten large files that are remembered for one collection.
-constexpr std::size_t max_overwritten = 65'536;
+struct previous_version_loader::new_file {
+  content record;
+  std::multimap<cid, file_part> named{};       ///< the parts of its duplicate and its previous version, by the piece
+  std::map<cid, std::vector<cid>> leaves_in{}; ///< sorted, by each piece that has them
 
-/// A content that has a place is moving, and may be leaving the very pieces that it would reuse.
-result<bool> may_reuse(const records::reader& state, const content& c) {
-  if (c.size < min_large_file || c.files != 1 || c.copies == 0 || c.terms.own || c.state == content_state::removed
-      || !needs_encryption(c) || !c.providers.is_warm())
-    return false;
-  WEIR_TRY(const auto places, places_of(state, c.id));
-  return places.parts.empty() && !places.old;
-}
+  /// The pieces of those two files come first, so that what has drained from another piece stays out of it.
+  std::vector<cid> ranked_pieces() const {
+    std::vector<cid> pieces;
+    for (const auto& [id, leaves] : leaves_in)
+      pieces.push_back(id);
+    std::ranges::stable_sort(pieces, std::greater{}, [this](const cid& id) {
+      return std::pair{named.contains(id), leaves_in.at(id).size()};
+    });
+    return pieces;
+  }
 
-/// Finds the other contents that a path has had.
-class path_history {
-public:
-  explicit path_history(const records::reader& state) : state_{state} {}
-
-  /// The newest comes first.
-  result<std::vector<content_id>> of(const content_id& id) {
-    std::vector<content_id> found;
-    WEIR_TRY(const auto names, find_names(state_, {&id, 1}));
-    WEIR_CHECK(each_name_of(state_, id, names[0], [&](const encrypted::listed_name& name) -> result<bool> {
-      WEIR_TRY(found, at_path(name.entry.collection, name.entry.path));
-      return false;
-    }));
-    std::erase(found, id);
+  std::vector<file_part> named_in(const cid& piece_id) const {
+    std::vector<file_part> found;
+    for (auto [next, end] = named.equal_range(piece_id); next != end; ++next)
+      found.push_back(next->second);
     return found;
   }
-
-private:
-  using overwritten_files = std::multimap<std::string, content_id>;
-
-  result<std::vector<content_id>> at_path(const collection_id& parent, const std::string& path) {
-    std::vector<content_id> found;
-    WEIR_TRY(const auto current, state_.find<collection_entry>({parent, path}));
-    if (current)
-      found.push_back(current->value.content);
-    const auto add = [&found](const stored<entry_version>& old) {
-      if (!old.value.delete_marker)
-        found.push_back(old.value.entry.content);
-      return found.size() < max_versions;
-    };
-    WEIR_CHECK(state_.each<entry_version>(add, {records::encode_prefix(parent, path), {}}));
-    WEIR_TRY(const auto* overwritten, overwritten_in(parent));
-    for (auto [first, last] = overwritten->equal_range(path); first != last && found.size() < max_versions;)
-      found.push_back((--last)->second);
-    return found;
-  }
-
-  /// Without versions, an overwritten file is removed. Its held deletion keeps its copies until the new one is safe.
-  result<const overwritten_files*> overwritten_in(const collection_id& parent) {
-    const auto [known, is_new] = overwritten_.try_emplace(parent);
-    const auto add = [&files = known->second](const stored<held_deletion>& row) {
-      const auto& entry = row.value.removed.entry;
-      if (entry.size > max_chunk)
-        files.emplace(entry.path, entry.content);
-      return files.size() < max_overwritten;
-    };
-    if (is_new)
-      WEIR_CHECK(state_.each<held_deletion>(add, {records::encode_prefix(parent), {}}));
-    return &known->second;
-  }
-
-  const records::reader& state_;
-  std::map<collection_id, overwritten_files> overwritten_;
 };
-
-struct packed_file {
-  cid root{};
-  std::vector<placement> parts{};
-};
-
-/// The newest other version whose inner nodes can be expected to be read. It has no parts if there is none.
-result<packed_file> newest_packed(const records::reader& state, path_history& history, const content& c) {
-  WEIR_TRY(const auto ids, history.of(c.id));
-  for (const auto& id : ids) {
-    WEIR_TRY(const auto other, state.find<content>(id));
-    if (!other || other->value.owner != c.owner || other->value.unverified || other->value.terms.own)
-      continue;
-    WEIR_TRY(auto places, places_of(state, id));
-    if (places.parts.empty())
-      continue;
-    WEIR_TRY(const bool lacks_root, repair::is_out_of_reach(state, {{places.parts[0]}, {}}));
-    if (!lacks_root)
-      return packed_file{other->value.cid, std::move(places.parts)};
-  }
-  return packed_file{};
-}
-
-} // namespace earlier_files
 
 struct previous_version_loader::search {
+  /// The leaves of one piece that any new file has.
+  struct matches {
+    std::unordered_set<std::uint64_t> offsets;
+    std::uint64_t bytes = 0;
+  };
+
   const records::reader& state;
+  const piece_shelf& shelf;
   std::string seed;
   std::shared_ptr<piece_reader> reader;
-  earlier_files::path_history history{state};
-  std::set<cid> unreadable{}; ///< pieces, so that an outage delays the packing once for each
-  std::size_t leaves = 0;
+  bool can_check = false;  ///< the copies of an offloaded piece
   bool is_offline = false; ///< no provider is asked, because a failed read would make its copy doubtful
+  earlier_files::path_history history{state};
+  std::set<cid> unreadable{};                  ///< pieces, so that an outage delays the packing once for each
+  std::set<cid> of_duplicates{};               ///< pieces in which the packing may place a whole file
+  std::map<cid, matches> matched{};            ///< by the piece
+  std::map<cid, std::vector<cid>> leaves_of{}; ///< sorted, by a file's root; empty if it cannot be read
+  std::size_t leaves = 0;
+  std::map<std::pair<cid, owner_id>, std::vector<file_part>> files_in{};
 
-  bool can_check = false; ///< the copies of an offloaded piece
+  result<bool> may_use(const cid& piece_id, const content& c) const {
+    WEIR_TRY(const auto p, state.find<piece>(piece_id));
+    if (!p || p->value.bucket == c.bucket || unreadable.contains(piece_id))
+      return false;
+    const bool has_file = has_intact_file(shelf, p->value);
+    return has_file || can_check ? can_build_on(state, p->value, c.providers, seed, has_file) : result<bool>{false};
+  }
 
-  result<std::vector<placement>> reusable(const piece_shelf& shelf, const content& c,
-                                          std::vector<placement> parts) const {
-    std::vector<placement> found;
-    for (auto& at : parts) {
-      WEIR_TRY(const auto p, state.get<piece>(at.piece));
-      const bool has_file = has_intact_file(shelf, p.value);
-      WEIR_TRY(const bool can, can_build_on(state, p.value, c.providers, seed, has_file));
-      if (can && (has_file || can_check) && p.value.bucket != c.bucket && !unreadable.contains(at.piece))
-        found.push_back(std::move(at));
+  /// A piece that would drain anyway is not worth reading the inner nodes of its files.
+  result<bool> is_worth_using(const cid& piece_id, const content& c) const {
+    WEIR_TRY(const auto length, earlier_files::car_length_of(state, piece_id));
+    return draining::is_little_of(matched.at(piece_id).bytes, length) ? result<bool>{false} : may_use(piece_id, c);
+  }
+
+  result<std::vector<file_part>> large_files_in(const cid& piece_id, const owner_id& owner) {
+    const auto [known, is_new] = files_in.try_emplace({piece_id, owner});
+    if (is_new) {
+      WEIR_TRY(const auto p, state.get<piece>(piece_id));
+      WEIR_TRY(known->second, earlier_files::large_files_in(state, p.value, owner));
     }
-    return found;
+    return known->second;
   }
 };
 
@@ -144,7 +92,8 @@ previous_version_loader::previous_version_loader(caf::scheduled_actor* self, con
     : self_{self}, domain_{d}, shelf_{std::move(shelf)}, can_fetch_{static_cast<bool>(fetcher)},
       traffic_{provider_traffic::of_actor(self, domain_, fetcher)}, offsets_{self, d, fetcher} {}
 
-task<previous_versions> previous_version_loader::load(std::vector<content_id> ids) {
+task<previous_versions> previous_version_loader::load(std::vector<content_id> ids,
+                                                      cluster::temporary_blocks& from_members) {
   previous_versions found;
   const auto state = domain_.look();
   WEIR_CO_TRY(const bool is_on, is_data_reduction_on(*state, domain_.archive.get()));
@@ -153,61 +102,142 @@ task<previous_versions> previous_version_loader::load(std::vector<content_id> id
   const auto keys = current_keys(*domain_.archive);
   if (!keys) // the packing reports that, if it needs the seed
     co_return found;
-  search from{*state, keys->seed, std::make_shared<piece_reader>(traffic_)};
   const auto began = domain_.world.wall();
+  search from{*state, *shelf_, keys->seed, std::make_shared<piece_reader>(traffic_)};
+  from.can_check = can_fetch_ && can_check_pieces(domain_);
   from.is_offline = (!domain_.cluster || domain_.cluster->leading) && was_offline_since(domain_.world, began);
-  from.can_check = can_fetch_;
+  std::vector<new_file> files;
   for (const auto& id : ids) {
     WEIR_CO_TRY(const auto c, state->find<content>(id));
     WEIR_CO_TRY(const bool may_reuse, c ? earlier_files::may_reuse(*state, c->value) : result<bool>{false});
-    if (!may_reuse || *domain_.stopping)
-      continue;
-    WEIR_AWAIT_RESULT(auto loaded, load_version(from, c->value));
-    if (!from.unreadable.empty() && was_offline_since(domain_.world, began)) // no piece could be sent now anyway
-      co_return fail(errc::unreachable, "The node is offline, and cannot read the previous version of a large file. "
-                                        "Packing will be retried.");
-    if (!loaded)
-      spdlog::warn("content {} is packed whole, because its previous version cannot be read: {}", id.value,
-                   to_string(loaded.error()));
-    found.emplace(id, loaded ? *std::move(loaded) : previous_version{});
+    if (may_reuse && !*domain_.stopping && from_members.borrow(c->value)) // the packing reports a failure
+      WEIR_AWAIT_CHECK(locate(from, files.emplace_back(new_file{c->value})));
   }
-  std::set<cid> pieces;
-  for (const auto& [id, version] : found)
-    for (const auto& at : version.parts)
-      pieces.insert(at.piece);
-  WEIR_AWAIT(const auto failing, find_failing_pieces(self_, domain_, *shelf_, std::move(pieces)));
-  for (auto& [id, version] : found)
-    std::erase_if(version.parts, [&failing](const placement& at) { return failing.contains(at.piece); });
+  for (const auto& file : files) {
+    WEIR_AWAIT(found[file.record.id], choose_parts(from, file));
+  }
+  if (!from.unreadable.empty() && was_offline_since(domain_.world, began)) // no piece could be sent now anyway
+    co_return fail(errc::unreachable, "The node is offline, and cannot read the previous version of a large file. "
+                                      "Packing will be retried.");
+  WEIR_AWAIT_CHECK(drop_failing_pieces(from, found));
   co_return std::move(found);
 }
 
-task<previous_version> previous_version_loader::load_version(search& from, content c) {
+/// Looks the file's leaves up in the block index, which first gets the pieces that most likely have them.
+task<nothing> previous_version_loader::locate(search& from, new_file& file) {
+  const auto& c = file.record;
+  WEIR_CO_TRY(const auto duplicate, earlier_files::parts_of_duplicate(from.state, c));
+  WEIR_CO_TRY(const auto previous, from.history.parts_of_previous(c));
+  for (const auto* parts : {&duplicate, &previous}) {
+    bool is_usable = false;
+    for (const auto& part : *parts) {
+      WEIR_CO_TRY(const bool may_use, from.may_use(part.at.piece, c));
+      is_usable = is_usable || may_use;
+      file.named.emplace(part.at.piece, part);
+      if (may_use && parts == &duplicate)
+        from.of_duplicates.insert(part.at.piece);
+    }
+    if (is_usable)
+      WEIR_AWAIT_CHECK(load_offsets(from, parts->front().at.content));
+  }
+  WEIR_AWAIT_CHECK(load_leaves(from, c.cid));
+  const block_index index{domain_.commits.records};
+  for (const auto& leaf : from.leaves_of.at(c.cid)) {
+    WEIR_CO_TRY(const auto places, index.find(leaf));
+    for (const auto& at : places) {
+      file.leaves_in[at.piece].push_back(leaf);
+      auto& all = from.matched[at.piece];
+      all.bytes += all.offsets.insert(at.offset).second ? at.length : 0;
+    }
+  }
+  co_return nothing{};
+}
+
+/// Gives each leaf to the first usable piece in which a file of the owner has it.
+task<previous_version> previous_version_loader::choose_parts(search& from, const new_file& file) {
   previous_version found;
-  WEIR_CO_TRY(const auto before, earlier_files::newest_packed(from.state, from.history, c));
-  WEIR_CO_TRY(found.parts, from.reusable(*shelf_, c, before.parts));
-  if (found.parts.empty())
-    co_return found;
-  for (const auto& at : before.parts) { // the inner nodes may be in pieces that are not reused
+  std::unordered_set<cid> given;
+  const auto pieces = file.ranked_pieces();
+  for (const auto& piece_id : pieces) {
+    auto wanted = file.leaves_in.at(piece_id);
+    std::erase_if(wanted, [&given](const cid& leaf) { return given.contains(leaf); });
+    WEIR_CO_TRY(const bool is_worth, wanted.empty() ? result<bool>{false} : from.is_worth_using(piece_id, file.record));
+    if (!is_worth)
+      continue;
+    earlier_part part;
+    WEIR_AWAIT_CHECK(take_shared_leaves(from, file.named_in(piece_id), wanted, part));
+    if (!wanted.empty()) {
+      WEIR_CO_TRY(auto others, from.large_files_in(piece_id, file.record.owner));
+      WEIR_AWAIT_CHECK(take_shared_leaves(from, std::move(others), wanted, part));
+    }
+    if (part.leaves.empty() || from.unreadable.contains(piece_id))
+      continue;
+    given.insert(part.leaves.begin(), part.leaves.end());
+    found.push_back(std::move(part));
+  }
+  co_return std::move(found);
+}
+
+/// Moves the leaves that one of the files has from `wanted` to `taken`, which gets the place of the first such file.
+task<nothing> previous_version_loader::take_shared_leaves(search& from, std::vector<file_part> files,
+                                                          std::vector<cid>& wanted, earlier_part& taken) {
+  for (auto next = files.begin(); next != files.end() && !wanted.empty() && !*domain_.stopping; ++next) {
+    if (!from.leaves_of.contains(next->file)) {
+      WEIR_AWAIT_CHECK(load_offsets(from, next->at.content));
+      WEIR_AWAIT_CHECK(load_leaves(from, next->file));
+    }
+    const auto& leaves = from.leaves_of.at(next->file);
+    const auto shared = std::ranges::partition(
+        wanted, [&leaves](const cid& leaf) { return !std::ranges::binary_search(leaves, leaf); });
+    if (taken.leaves.empty())
+      taken.at = next->at;
+    taken.leaves.insert(taken.leaves.end(), shared.begin(), shared.end());
+    wanted.erase(shared.begin(), shared.end());
+  }
+  co_return nothing{};
+}
+
+task<nothing> previous_version_loader::drop_failing_pieces(const search& from, previous_versions& found) {
+  auto pieces = from.of_duplicates;
+  for (const auto& [id, parts] : found)
+    for (const auto& part : parts)
+      pieces.insert(part.at.piece);
+  WEIR_AWAIT(const auto failing, find_failing_pieces(self_, domain_, *shelf_, std::move(pieces)));
+  for (auto& [id, parts] : found)
+    std::erase_if(parts, [&failing](const earlier_part& part) { return failing.contains(part.at.piece); });
+  co_return nothing{};
+}
+
+/// Loads those of all pieces of the file, because its inner nodes may be in pieces that are not reused.
+task<nothing> previous_version_loader::load_offsets(search& from, content_id file) {
+  WEIR_CO_TRY(const auto places, places_of(from.state, file));
+  for (const auto& at : places.parts) {
     if (!can_fetch_ || from.unreadable.contains(at.piece) || !offsets_.is_needed(from.state, at.piece))
       continue;
-    if (!from.is_offline)
-      WEIR_AWAIT_CHECK(load_offsets(at.piece));
+    if (auto providers = traffic_.sources(at.piece); !from.is_offline && !providers.empty()) {
+      const task_promise<nothing> loaded;
+      auto outcome = loaded.get_task();
+      offsets_.load(at.piece, std::move(providers), [loaded] { loaded(nothing{}); });
+      WEIR_AWAIT_CHECK(std::move(outcome));
+    }
     if (offsets_.is_needed(from.state, at.piece))
       from.unreadable.insert(at.piece);
   }
-  WEIR_AWAIT(found.leaves, read_leaves(from, before.root));
-  from.leaves += found.leaves.size();
-  co_return std::move(found);
+  co_return nothing{};
 }
 
-task<nothing> previous_version_loader::load_offsets(cid piece_id) {
-  auto providers = traffic_.sources(piece_id);
-  if (providers.empty())
-    return nothing{};
-  const task_promise<nothing> loaded;
-  auto outcome = loaded.get_task();
-  offsets_.load(piece_id, std::move(providers), [loaded] { loaded(nothing{}); });
-  return outcome;
+task<nothing> previous_version_loader::load_leaves(search& from, cid root) {
+  if (from.leaves_of.contains(root))
+    co_return nothing{};
+  WEIR_AWAIT_RESULT(auto read, read_leaves(from, root));
+  if (!read)
+    spdlog::warn("file {} shares no leaves, because its inner nodes cannot be read: {}", root.text(),
+                 to_string(read.error()));
+  auto& leaves = from.leaves_of[root];
+  if (read)
+    leaves = *std::move(read);
+  from.leaves += leaves.size();
+  co_return nothing{};
 }
 
 task<std::vector<cid>> previous_version_loader::read_leaves(search& from, cid root) {

@@ -32,6 +32,10 @@ bool has_intact_file(const piece_shelf& shelf, const piece& p) {
   return keeps_its_file(p) && shelf.has_whole(p) && shelf.known_good(p.cid).value_or(true);
 }
 
+bool can_check_pieces(const domain& d) {
+  return d.directory && d.directory->handle_of(check_piece_copies::service);
+}
+
 task<std::set<cid>> find_failing_pieces(caf::scheduled_actor* self, const domain& d, const piece_shelf& shelf,
                                         std::set<cid> pieces) {
   std::set<cid> failing;

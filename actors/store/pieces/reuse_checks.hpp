@@ -13,6 +13,9 @@ namespace weir {
 /// Whether the piece's file is here, stays, and has no known damage.
 bool has_intact_file(const piece_shelf& shelf, const piece& p);
 
+/// False on a node without a chain or providers.
+bool can_check_pieces(const domain& d);
+
 /// Checks the copies of the pieces that have no intact file. Returns those on which no version may build.
 /// errc::unreachable if a check has shown nothing about the copies, as when the node is offline. The references outlive
 /// the task.

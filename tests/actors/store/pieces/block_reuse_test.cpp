@@ -25,18 +25,18 @@ struct leaf_reuse : testing::Test {
   std::vector<content_blocks> contents{
       {content_id{"new"}, reuse_cid("root"), {{reuse_cid("root"), 100}}, owner_id{"ann"}}};
   previous_versions previous{{content_id{"new"}, {}}};
-  std::map<cid, block_place> index;
+  std::map<cid, cid> piece_of;
 
   void add_piece(std::uint64_t used_leaves, std::uint64_t all_leaves, bool is_of_version = true) {
     auto& before = previous.begin()->second;
-    const auto piece_id = reuse_cid("piece " + std::to_string(before.parts.size()));
-    before.parts.push_back({content_id{"old"}, 0, 1, piece_id, 0, 0, all_leaves * reused_leaf_size});
+    const auto piece_id = reuse_cid("piece " + std::to_string(before.size()));
+    before.push_back({{content_id{"old"}, 0, 1, piece_id, 0, 0, all_leaves * reused_leaf_size}});
     for (std::uint64_t i = 0; i < used_leaves; ++i) {
-      const auto leaf = reuse_cid(std::to_string(index.size()));
-      index[leaf] = {piece_id, i * reused_leaf_size, reused_leaf_size};
+      const auto leaf = reuse_cid(std::to_string(piece_of.size()));
+      piece_of[leaf] = piece_id;
       contents[0].blocks.push_back({leaf, reused_leaf_size});
       if (is_of_version)
-        before.leaves.insert(std::ranges::upper_bound(before.leaves, leaf), leaf);
+        before.back().leaves.push_back(leaf);
     }
   }
 
@@ -47,9 +47,7 @@ struct leaf_reuse : testing::Test {
     previous[contents[1].content] = {};
   }
 
-  reused_parts omit() {
-    return *omit_reused_leaves(contents, previous, [this](const cid& id) { return std::vector{index.at(id)}; }, {});
-  }
+  reused_parts omit() { return omit_reused_leaves(contents, previous, {}); }
 };
 
 TEST_F(leaf_reuse, needs_an_eighth_of_a_piece) {
@@ -61,7 +59,7 @@ TEST_F(leaf_reuse, needs_an_eighth_of_a_piece) {
   EXPECT_EQ(parts[0].content.value, "new");
   ASSERT_EQ(contents[0].blocks.size(), 3U);
   EXPECT_EQ(contents[0].blocks[0].id, contents[0].root);
-  EXPECT_EQ(index.at(contents[0].blocks[1].id).piece, reuse_cid("piece 1"));
+  EXPECT_EQ(piece_of.at(contents[0].blocks[1].id), reuse_cid("piece 1"));
 }
 
 TEST_F(leaf_reuse, ignores_the_other_contents_of_a_piece) {
