@@ -52,6 +52,10 @@ content_id make_id(const std::string& uuid) {
   return content_id{std::string{id_prefix} + uuid.substr(std::min(uuid.size(), id_prefix.size()))};
 }
 
+bool is_stretch_id(const content_id& id) {
+  return id.value.starts_with(id_prefix);
+}
+
 std::string file_label(const std::string& collection_name, const std::string& path) {
   auto label = collection_name + "/" + path;
   std::ranges::replace_if(

@@ -8,6 +8,7 @@
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
+#include "actors/store/content/stretches.hpp"
 
 #include <algorithm>
 #include <unordered_map>
@@ -25,6 +26,11 @@ bool may_be_joined(const content& c) {
 bool costs_no_more(const content& c, const piece& p) {
   auto more = c.copies - std::min(c.copies, p.copies);
   return more == 0 || p.padded_size <= c.dag_size / more * c.copies;
+}
+
+/// Such a duplicate builds on its pieces as a new version does, so the reuse rule applies too.
+bool is_of_large_file(const content& c, const placement& at) {
+  return at.parts > 1 || c.size >= min_large_file || stretches::is_stretch_id(c.id);
 }
 
 /// Reads only the index, because most contents are alone with their CID.
@@ -86,8 +92,8 @@ result<std::vector<placement>> piece_dedup::usable_places(const content_id& twin
   for (const auto& at : places.parts) {
     WEIR_TRY(bool can, can_take(at.piece, c));
     const auto& p = pieces_.at(at.piece).record;
-    if (can && p.encrypted && p.providers.is_warm() && (at.parts > 1 || c.size >= min_large_file)) {
-      WEIR_TRY(can, can_build_on(state_, p, c.providers, p.cipher.seed)); // such a duplicate is a version too
+    if (can && p.encrypted && p.providers.is_warm() && is_of_large_file(c, at)) {
+      WEIR_TRY(can, can_build_on(state_, p, c.providers, p.cipher.seed));
     }
     if (!can)
       return std::vector<placement>{};
