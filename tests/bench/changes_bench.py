@@ -5,10 +5,12 @@ nights: the bytes of a first backup and of the next night's, for one copy, besid
 providers have received or pulled until the run is safe, with the names and the catalog. restic's is the growth of a local repository.
 changed_data.py has the kinds of data.
 rent: the rented bytes after two years of a changing file, against an exact prune. See changes_rent.py.
+outage: the bytes for one changed page of a file of 24 MiB, during one provider's outage.
+rotation: the bytes for a log of 30 MB that grows by 1 MB and is rotated, beside restic. See changes_trouble.py for both.
 cpu: the CPU time for photos until they are offloaded, against the program that --baseline names. It needs an idle machine.
 memory: the node's peak memory for a large file and its changed version. It needs six times the file's size on the disk.
 
-Only the first two run by default. RESTIC_BINARY names a restic to use. Exit status 1: a floor was missed.
+Only the first four run by default. RESTIC_BINARY names a restic to use. Exit status 1: a floor was missed.
 """
 import argparse
 import json
@@ -24,12 +26,14 @@ TESTS = pathlib.Path(__file__).resolve().parent.parent
 sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
 import changes_rent  # noqa: E402
 import changes_resources  # noqa: E402
+import changes_trouble  # noqa: E402
 from changed_data import KINDS  # noqa: E402
 from changes_fixture import backup_node, run_restic  # noqa: E402
 from support.harness import WEIR, scratch  # noqa: E402
 
 MAX_FIRST_RATIO, MAX_SECOND_RATIO, SECOND_ALLOWANCE = 1.35, 2, 1e6
 MAX_RENT_RATIO, MAX_CPU_RATIO, MAX_MEMORY_MIB = 4, 1.25, 400
+MAX_OUTAGE_BYTES, MAX_ROTATION_RATIO = 1e6, 4
 #: The floor of the second night is for a large file that is alone in its folder.
 MANY_FILES = ("headers", "source", "photos")
 Row = dict[str, object]
@@ -56,6 +60,20 @@ def rent(options: argparse.Namespace) -> Iterator[Row]:
         yield {"row": f"rent after two years, {pattern} writes", **found, "missed": found["ratio"] > MAX_RENT_RATIO}
 
 
+def outage(options: argparse.Namespace) -> Iterator[Row]:
+    sizes = [changes_trouble.changed_page_in_outage(seed) for seed in range(options.runs)]
+    size = statistics.median(sizes)
+    yield {"row": "a changed page during an outage", "MB": size / 1e6, "least": min(sizes) / 1e6, "most": max(sizes) / 1e6,
+           "missed": size > MAX_OUTAGE_BYTES}
+
+
+def rotation(options: argparse.Namespace) -> Iterator[Row]:
+    runs = [changes_trouble.rotated_log(seed) for seed in range(options.runs)]
+    ours, theirs = map(statistics.median, zip(*runs, strict=True))
+    yield {"row": "a log that grows and is rotated", "MB": ours / 1e6, "restic, MB": theirs / 1e6, "ratio": ours / theirs,
+           "missed": ours > MAX_ROTATION_RATIO * theirs}
+
+
 def cpu(options: argparse.Namespace) -> Iterator[Row]:
     """The harness knows one program, so each run is a process of its own. The programs take turns."""
     def seconds_of(program: object) -> float:
@@ -74,7 +92,7 @@ def memory(options: argparse.Namespace) -> Iterator[Row]:
     yield {"row": f"peak memory for a file of {options.file} MiB", **found, "missed": found["changed, MiB"] > MAX_MEMORY_MIB}
 
 
-ROWS = {"nights": nights, "rent": rent, "cpu": cpu, "memory": memory}
+ROWS = {"nights": nights, "rent": rent, "outage": outage, "rotation": rotation, "cpu": cpu, "memory": memory}
 
 
 def parse_options() -> argparse.Namespace:
@@ -85,14 +103,14 @@ def parse_options() -> argparse.Namespace:
             return names
         return parse
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
-    parser.add_argument("--rows", type=names_of(ROWS), default=["nights", "rent"], help=",".join(ROWS))
+    parser.add_argument("--rows", type=names_of(ROWS), default=["nights", "rent", "outage", "rotation"], help=",".join(ROWS))
     parser.add_argument("--kinds", type=names_of(KINDS), default=list(KINDS), help="for nights: " + ",".join(KINDS))
     parser.add_argument("--patterns", type=names_of(changes_rent.PATTERNS), default=["scattered"],
                         help="for rent: " + ",".join(changes_rent.PATTERNS) + " (default: the first)")
     parser.add_argument("--backups", type=int, default=104, help="for rent: the number of backups in the two years")
     parser.add_argument("--baseline", metavar="PROGRAM", help="for cpu: an earlier weir")
     parser.add_argument("--photos", type=int, default=1024, metavar="MIB", help="for cpu")
-    parser.add_argument("--runs", type=int, default=3, help="for cpu: the figure is their median")
+    parser.add_argument("--runs", type=int, default=3, help="for outage, rotation and cpu: the figure is their median")
     parser.add_argument("--file", type=int, default=8192, metavar="MIB", help="for memory")
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()

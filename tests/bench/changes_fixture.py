@@ -26,9 +26,9 @@ def initialized_node(cluster: Cluster, *options: object) -> Member:
 
 
 @contextlib.contextmanager
-def backup_node(folder: pathlib.Path, *options: object) -> Iterator[LargeFiles]:
+def backup_node(folder: pathlib.Path, *options: object, profile: str = "real") -> Iterator[LargeFiles]:
     """A funded node from `weir init`, and an empty source."""
-    with real_network(folder) as cluster:
+    with real_network(folder, profile) as cluster:
         files = LargeFiles(cluster, initialized_node(cluster, *options).restart())
         files.source.mkdir()
         yield files

@@ -16,6 +16,8 @@ from support.recovery.rescue import SCRIPT
 from support.recovery.steps import seed_words
 from support.values import MIB, Json
 from support.warm.large_files import NAME, LargeFiles, large_files
+from support.warm.oversized_files import SIZE as OVERSIZED
+from support.warm.oversized_files import SMALL_DISK, oversized_files
 from support.warm.site import rented_bytes
 
 SIZE = 9 * MIB
@@ -177,6 +179,109 @@ def a_night_without_the_link_costs_no_more(folder: pathlib.Path) -> None:
         check_versions(files, (files.entry("image"), data))
 
 
+def one_sound_copy_is_enough_during_an_outage(folder: pathlib.Path) -> None:
+    with large_files(folder, profile="public") as files:
+        files.splice("local", 0, 0, SIZE, "local")
+        files.night()
+        first, _ = first_night(files)
+        files.offload(first)
+        changed = {name: files.splice(name, MIB, 4096, 4096, name + "2") for name in ("local", "image")}
+        check((sent := files.night_in_outage()) < 3 * MIB, f"two changed pages have sent {sent} bytes")
+        check_versions(files, *((files.entry(name), data) for name, data in changed.items()))
+
+
+def a_silently_lost_piece_is_not_reused(folder: pathlib.Path) -> None:
+    """The inner nodes of the previous version are in another piece, so only the check can find the loss."""
+    with large_files(folder, profile="public") as files:
+        first, _ = first_night(files)
+        change(files, 1)
+        files.offload()
+        files.destroy(lost := files.pieces_of(first)[0])
+        data = files.splice("image", 4 * MIB, 4096, 4096, "after the loss")
+        back_up(files.api, files.source, NAME)
+        files.store_waiting_data()
+        files.restart()
+        files.await_safe()
+        check(lost not in files.pieces_of(files.entry("image")), "the lost piece is reused")
+        check_versions(files, (files.entry("image"), data))
+
+
+def a_duplicate_does_not_join_a_silently_lost_piece(folder: pathlib.Path) -> None:
+    with large_files(folder) as files:
+        first, data = first_night(files)
+        files.offload()
+        files.destroy(lost := files.pieces_of(first)[0])
+        weir(files.api, "backup", files.source, "other")
+        [copy] = eventually(lambda: list(files.api.everything("/api/v1/collections/other/entries")), "the duplicate")
+        files.send()
+        files.pass_until(lambda: files.content(copy)["verdict"] == "safe", "the duplicate to be safe")
+        check(lost not in files.pieces_of(copy), "the duplicate is in the lost piece")
+        check_versions(files, (copy, data))
+
+
+def rotated_renamed_and_merged_files_find_their_bytes(folder: pathlib.Path) -> None:
+    def check_night(*names: str) -> None:
+        check((sent := files.night()) < 2 * MIB, f"{names} have sent {sent} bytes")
+        check_versions(files, *((files.entry(name), (files.source / name).read_bytes()) for name in names))
+
+    with large_files(folder, profile="public") as files:
+        files.splice("log", 0, 0, SIZE, "log")
+        files.splice("pack", 0, 0, SIZE, "pack")
+        files.night()
+        files.offload()
+        (files.source / "log").rename(files.source / "archived.log")  # the walk comes to it before it sees the log shrink
+        files.splice("archived.log", SIZE, 0, 4096, "lines")
+        files.splice("log", 0, 0, 1000, "new log")
+        (files.source / "pack").rename(files.source / "renamed")
+        files.splice("renamed", MIB, 0, 100, "edit")
+        check_night("archived.log", "renamed")
+        parts = [files.source / name for name in ("renamed", "archived.log")]
+        (files.source / "merged").write_bytes(b"".join(path.read_bytes() for path in parts))
+        check_night("merged")  # as when the deletions come after the packing
+        same(files.lose_node()["lostCount"], 0)
+        check(files.read(files.entry("merged")) == (files.source / "merged").read_bytes(), "the recovered file has other bytes")
+
+
+def sync_finds_the_bytes_of_a_deleted_file(folder: pathlib.Path) -> None:
+    with large_files(folder) as files:
+        first_night(files, "sync")
+        files.offload()
+        (files.source / "image").rename(files.source / "moved")
+        data = files.splice("moved", MIB, 4096, 4096, "edit")
+        before = files.sent()
+        weir(files.api, "sync", files.source, NAME, "--delete", "--force")
+        files.await_safe()
+        check(files.sent() - before < 2 * MIB, "the file was sent whole")
+        for _ in range(3):
+            files.advance(DAY)
+        check_versions(files, (files.entry("moved"), data))
+
+
+def an_oversized_file_finds_its_bytes_and_checks_their_pieces(folder: pathlib.Path) -> None:
+    with oversized_files(folder, *SMALL_DISK, "--offload-early") as files:
+        files.splice("image", 0, 0, OVERSIZED, "first")
+        files.whole_night()
+        first = files.entry("image")
+        lost = min(files.pieces_of(first)[1:], key=lambda piece: files.api.get(f"/api/v1/pieces/{piece}")["created"])
+        same(files.api.get(f"/api/v1/pieces/{lost}")["local"], False)
+
+        (own := folder / "own").mkdir()
+        shutil.copy(files.source / "image", own)
+        before = files.sent()
+        weir(files.api, "backup", own, "own")
+        files.work_until(lambda: (files.api.get("/api/v1/queue/jobs/own")["lastRun"] or {}).get("state") == "done", "the other backup")
+        [moved] = files.api.everything("/api/v1/collections/own/entries")
+        same(set(files.pieces_of(moved)), set(files.pieces_of(first)))
+        check(files.sent() - before < MIB, "the file was sent again for its own backup")
+
+        files.destroy(lost)
+        (files.source / "image").rename(files.source / "renamed")
+        data = files.splice("renamed", OVERSIZED, 0, 4096, "more")
+        check((sent := files.whole_night()) < OVERSIZED // 3, f"the renamed file has sent {sent} bytes")
+        check(lost not in files.pieces_of(files.entry("renamed")), "the lost piece is reused")
+        check_versions(files, (files.entry("renamed"), data))
+
+
 def owners_share_no_blocks(folder: pathlib.Path) -> None:
     with large_files(folder) as files:
         other = create(files.api, "ann")
@@ -289,4 +394,7 @@ if __name__ == "__main__":
                a_local_version_leaves_a_lost_piece, a_missing_piece_file_makes_its_versions_offloaded, owners_share_no_blocks,
                a_new_version_lets_keep_free_offload_its_old_piece, rescue_restores_the_versions_and_names_pruned_ones,
                compressed_versions_are_read_from_any_offset,
-               a_cluster_reuses_pieces_under_another_leader, a_night_without_the_link_costs_no_more])
+               a_cluster_reuses_pieces_under_another_leader, a_night_without_the_link_costs_no_more,
+               one_sound_copy_is_enough_during_an_outage, a_silently_lost_piece_is_not_reused,
+               a_duplicate_does_not_join_a_silently_lost_piece, rotated_renamed_and_merged_files_find_their_bytes,
+               sync_finds_the_bytes_of_a_deleted_file, an_oversized_file_finds_its_bytes_and_checks_their_pieces])

@@ -1,8 +1,11 @@
 #include "actors/store/pieces/block_reuse.hpp"
 
+#include "actors/backup/stretches/stretch_records.hpp"
 #include "actors/model/budgets/piece_shares.hpp"
+#include "actors/model/contents/old_place.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/pieces/draining.hpp"
+#include "actors/store/pieces/earlier_files.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/support/temp_dir.hpp"
@@ -182,6 +185,34 @@ TEST_F(reused_piece_records, a_release_during_the_packing_refuses_the_placement)
   const auto refused = check_reused_part(*saved(), version, part);
   ASSERT_FALSE(refused);
   EXPECT_EQ(refused.error().code, errc::changed);
+}
+
+TEST_F(reused_piece_records, other_owners_and_leaving_files_offer_no_blocks) {
+  const auto place = [&](const std::string& name, const std::string& owner, std::uint32_t number) {
+    content c{content_id{name}, owner_id{owner}, name, reuse_cid(name), 9 << 20, 9 << 20};
+    c.state = content_state::active;
+    c.files = 1;
+    c.copies = 2;
+    records::transaction_builder t;
+    t.create(c).create(placement{c.id, number, 1, earlier.cid, 0, 0, 4000, c.cid});
+    ASSERT_TRUE(store->commit(t.take(), unix_ms{1}));
+  };
+  const auto files_of = [&](const std::string& owner) {
+    return earlier_files::large_files_in(*saved(), earlier, owner_id{owner})->size();
+  };
+  const auto serves_stretches_of = [&](const std::string& owner) {
+    queue::file_settings file{.model = version};
+    file.model.owner = owner_id{owner};
+    return queue::find_other_part(*saved(), piece_shelf{nullptr, folder / "pieces"}, file, {earlier.cid})->has_value();
+  };
+  place("log", "ann", 0);
+  EXPECT_EQ(files_of("ann"), 1U);
+  EXPECT_EQ(files_of("bob"), 0U);
+  EXPECT_TRUE(serves_stretches_of("ann"));
+  EXPECT_FALSE(serves_stretches_of("bob"));
+  place("image", "ann", old_part);
+  EXPECT_EQ(files_of("ann"), 1U);
+  EXPECT_FALSE(serves_stretches_of("ann"));
 }
 
 TEST_F(reused_piece_records, versions_weigh_as_much_as_the_file_that_they_reuse) {

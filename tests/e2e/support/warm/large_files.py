@@ -154,6 +154,28 @@ class LargeFiles(Days):
         for path in files:
             path.write_bytes(b"\xff" * path.stat().st_size)
 
+    def begin_outage(self) -> str:
+        """Takes a provider of the collection down until it has missed a proof, and returns its name."""
+        name = self.site.net.sets()[0]["provider"]
+        self.site.net.set(name, offline="on", silent="on")
+        for _ in range(8):
+            self.advance(6 * HOUR)
+        self.pass_until(lambda: self.api.get(f"/api/v1/collections/{NAME}")["verdict"] != "safe", "the outage to be noticed", HOUR)
+        return name
+
+    def night_in_outage(self) -> int:
+        """`night`, with a run that is packed during one provider's outage."""
+        name = self.begin_outage()
+        before = self.sent()
+        back_up(self.api, self.source, NAME)
+        self.store_waiting_data()
+        self.pass_until(lambda: all(self.pieces_of(version) for version in self.versions()), "the packing", 1)
+        for _ in range(6):
+            self.advance(HOUR)
+        self.site.net.set(name, offline="off", silent="off")
+        self.await_safe()
+        return self.sent() - before
+
     def lose_node(self) -> Json:
         """Goes on with a node or a cluster that is recovered from the seed words, and returns the report."""
         words, name, count = seed_words(self.api), f"node{len(self.cluster.others)}", len(self.cluster.members)
