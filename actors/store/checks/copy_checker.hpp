@@ -14,7 +14,7 @@
 // the provider's last check starts a check of the piece at once.
 // Survives a restart: the results, in the deal records.
 #include "actors/model/checks/options.hpp"
-#include "actors/store/checks/requests.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "messages/actors/chain.hpp"
 #include "messages/actors/deals.hpp"
 #include "messages/actors/fetch.hpp"

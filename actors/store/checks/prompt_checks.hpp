@@ -2,8 +2,8 @@
 // The retrieval checks that do not wait for the schedule: those that a read starts, and those that a caller requests.
 // Part of the copy checker, on its thread. Survives a restart: nothing.
 #include "actors/model/checks/copy_health.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "actors/store/checks/probe.hpp"
-#include "actors/store/checks/requests.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/work_queue.hpp"
 

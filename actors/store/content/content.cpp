@@ -1,12 +1,12 @@
 #include "actors/store/content/content.hpp"
 
 #include "actors/model/accounts/limits.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/model/vaults/vault_records.hpp"
-#include "actors/store/checks/requests.hpp"
 #include "actors/store/content/changes.hpp"
 #include "actors/store/content/locked_copies.hpp"
 #include "actors/store/content/upload_actor.hpp"

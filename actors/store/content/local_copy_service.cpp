@@ -1,10 +1,10 @@
 #include "actors/store/content/local_copy_service.hpp"
 
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/vaults/vault_records.hpp"
-#include "actors/store/checks/requests.hpp"
 #include "actors/store/content/local_copy_changes.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 #include "actors/store/holdings/pieces/shelf.hpp"

@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/stretch_id.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/grade/copy_grade.hpp"
@@ -16,7 +17,6 @@ namespace weir::stretches {
 
 namespace {
 
-constexpr std::string_view id_prefix = "00000000-0000-8";
 constexpr std::string_view kept_prefix = "Kept: ", plain_prefix = "Stretch of ", last_prefix = "Last stretch (",
                            after_root = ") of ";
 
@@ -50,10 +50,6 @@ std::string stretch_name::text() const {
 
 content_id make_id(const std::string& uuid) {
   return content_id{std::string{id_prefix} + uuid.substr(std::min(uuid.size(), id_prefix.size()))};
-}
-
-bool is_stretch_id(const content_id& id) {
-  return id.value.starts_with(id_prefix);
 }
 
 std::string file_label(const std::string& collection_name, const std::string& path) {

@@ -32,7 +32,6 @@ struct stretch {
 
 /// Turns a random UUID into one of version 8, which no other content has.
 content_id make_id(const std::string& uuid);
-bool is_stretch_id(const content_id& id);
 /// `COLLECTION/PATH`, without control characters.
 std::string file_label(const std::string& collection_name, const std::string& path);
 

@@ -3,12 +3,12 @@
 #include "actors/model/contents/entry_chunker.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/same_cid.hpp"
+#include "actors/model/contents/stretch_id.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
-#include "actors/store/content/stretches.hpp"
 
 #include <algorithm>
 #include <unordered_map>

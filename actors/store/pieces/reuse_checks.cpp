@@ -1,7 +1,7 @@
 #include "actors/store/pieces/reuse_checks.hpp"
 
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/gate/reused_parts.hpp"
-#include "actors/store/checks/requests.hpp"
 #include "actors/support/service/directory.hpp"
 
 namespace weir {

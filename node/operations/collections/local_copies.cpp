@@ -1,5 +1,5 @@
 // Offloads and restores the files of a collection or of one of its folders.
-#include "actors/store/checks/requests.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "actors/store/content/local_copy_service.hpp"
 #include "node/operations/collections/assessed_collections.hpp"
 

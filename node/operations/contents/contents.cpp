@@ -1,10 +1,10 @@
 // Contents: list, read, change, offload, restore, remove.
 #include "node/operations/contents/contents.hpp"
 
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/gate/offload_policy.hpp"
-#include "actors/store/checks/requests.hpp"
 #include "actors/store/content/local_copy_service.hpp"
 #include "actors/support/types.hpp"
 #include "node/operations/contents/content_paths.hpp"

@@ -1,7 +1,7 @@
 // Uploads, what they may be called, what is left of unfinished ones, and who
 // may download the pieces that they become.
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/wallet/requests.hpp"
-#include "actors/store/checks/requests.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 #include "tests/actors/support/service_requests.hpp"
 
