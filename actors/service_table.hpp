@@ -112,7 +112,8 @@
 
 // The services below it ask for local copies.
 WEIR_SERVICE(local_store, true,
-             make_local_store(shelf, actors.car_supplier, actors.piece_fetcher, options.deals, options.scrubs))
+             make_local_store(shelf, actors.car_supplier, actors.piece_fetcher, options.deals, options.scrubs,
+                              options.pieces))
 
 // Deals
 WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))
@@ -233,7 +234,7 @@ WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.cha
 WEIR_SERVICE(warm_funds,    makes_deals(), warm::make_funds_service())
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain}, options.deals))
 WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service(shelf, actors.car_supplier))
-WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf))
+WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf, provider_fetcher(), options.pieces))
 WEIR_SERVICE(warm_uploads,  makes_deals(),
              warm::make_upload_service({parts.chain}, shelf, options.deals))
 

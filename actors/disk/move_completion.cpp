@@ -1,6 +1,7 @@
 #include "actors/disk/move_completion.hpp"
 
 #include "actors/filecoin/warm/current_sets.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/release_gate.hpp"
@@ -25,6 +26,14 @@ result<bool> has_joined_twin(const records::reader& state, const content& c, con
     return false;
   WEIR_TRY(const auto b, state.find<bucket>(c.bucket));
   return b && std::ranges::find(b->value.pieces, p.cid) != b->value.pieces.end();
+}
+
+/// The parts that replace the content's old place.
+result<std::vector<placement>> new_parts_of(const records::reader& state, const content_id& id) {
+  WEIR_TRY(const auto places, places_of(state, id));
+  auto parts = places.parts;
+  std::erase_if(parts, [&places](const placement& at) { return !has_old_place(places, at); });
+  return parts;
 }
 
 struct replacement_facts {
@@ -152,9 +161,9 @@ result<moved_contents> find_moved_contents(const domain& env, const records::rea
     if (!c || c->value.state > content_state::degraded)
       continue;
     moved.is_waiting = true;
-    WEIR_TRY(const auto places, places_of(state, id));
-    bool has_copies = !places.parts.empty();
-    for (const auto& at : places.parts) {
+    WEIR_TRY(const auto parts, new_parts_of(state, id));
+    bool has_copies = !parts.empty();
+    for (const auto& at : parts) {
       if (moved.replacements.insert(at.piece).second) {
         WEIR_TRY(replacements[at.piece], examine_replacement(state, at.piece));
       }
@@ -191,12 +200,12 @@ result<transaction_builder> finish_moves(const domain& env, const records::reade
   for (const auto& id : moved.contents) {
     WEIR_TRY(const auto c, state.get<content>(id));
     WEIR_TRY(const auto old_place, state.find<placement>({id, old_part}));
-    WEIR_TRY(const auto places, places_of(state, id));
+    WEIR_TRY(const auto parts, new_parts_of(state, id));
     if (!old_place || old_place->value.piece != old || c.value.state > content_state::degraded)
       continue;
     std::optional<release_permit> permit;
     bool stays_active = c.value.state == content_state::active;
-    for (const auto& at : places.parts) {
+    for (const auto& at : parts) {
       WEIR_TRY(const auto replacement, judge(at.piece, c.value.copies));
       WEIR_TRY(const auto written, state.get<placement>({id, at.part}));
       permit = written.rev <= moved.as_of ? replacement.permit : std::nullopt;
@@ -210,7 +219,7 @@ result<transaction_builder> finish_moves(const domain& env, const records::reade
     t.update(c, c.value);
     if (stays_active)
       t.say(event_kind::content_active, id.value, c.value.owner,
-            {fact("piece", places.parts[0].piece), fact("cid", c.value.cid)});
+            {fact("piece", parts[0].piece), fact("cid", c.value.cid)});
     else // the rollup counts its copies again
       t.say(event_kind::content_changed, id.value, c.value.owner,
             {fact("name", c.value.name), fact("copies", c.value.copies)});

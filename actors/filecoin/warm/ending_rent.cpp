@@ -4,6 +4,7 @@
 #include "actors/model/catalog/part_chain.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -102,9 +103,9 @@ private:
     std::set<cid> sources;
     std::set<content_id> moved;
     WEIR_CHECK(records::each_set_of_piece(state_, piece_, [&](const records::content_set& set) -> result<bool> {
-      WEIR_TRY(const auto old, state_.find<placement>({set.sample.id, old_part}));
-      if (old && old->value.piece != piece_) {
-        sources.insert(old->value.piece);
+      WEIR_TRY(const auto places, places_of(state_, set.sample.id));
+      if (has_old_place(places, piece_) && places.old->piece != piece_) {
+        sources.insert(places.old->piece);
         moved.insert(set.sample.id);
       }
       return true;

@@ -1,11 +1,13 @@
 #include "actors/filecoin/warm/sparse_pieces.hpp"
 
+#include "actors/filecoin/warm/part_sizes.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/pieces/compressed_share.hpp"
+#include "actors/model/pieces/split_contents.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
 #include "actors/model/warm/costs.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
@@ -18,6 +20,8 @@ namespace weir::warm {
 namespace {
 
 constexpr epoch_delta one_year = 365 * epochs_per_day;
+/// A removed content keeps its record for longer than this, so a younger piece without one has no dead bytes.
+constexpr epoch_delta min_removal_memory = 60 * epochs_per_day;
 
 epoch removal_epoch(const content& c) {
   const auto found = std::ranges::find(c.life, static_cast<std::uint8_t>(content_state::removed), &moment::state);
@@ -34,9 +38,9 @@ bool pays_own_removal(const price_list& prices, std::uint64_t dead, epoch_delta 
   return rent_for(prices, dead, std::max(dead_for, one_year)) > prices.removal_fee.divided_by(max_pieces_per_removal);
 }
 
-result<bool> is_bound_to_piece(const records::reader& state, const content& c, const placement& at) {
+result<bool> is_bound_to_piece(const records::reader& state, const content& c) {
   WEIR_TRY(const auto managed, datasets::managed_content(state, c.id));
-  return managed || at.parts != 1 || c.terms.own || c.unverified || c.copies == 0 || c.owner == recovery::catalog_owner;
+  return managed || c.terms.own || c.unverified || c.copies == 0 || c.owner == recovery::catalog_owner;
 }
 
 /// Retiring a piece of the catalog's chain makes the next part a base. Returns about its size, or 0 for other pieces.
@@ -113,6 +117,34 @@ result<std::uint64_t> settled_rented_size(const records::reader& state, const pi
   return size;
 }
 
+/// The least that the split contents need of the piece: what their other pieces cannot hold.
+result<std::uint64_t> min_part_size(const records::reader& state, const cid& piece_id,
+                                    const std::set<content_id>& split) {
+  std::uint64_t size = 0;
+  for (const auto& id : split) {
+    WEIR_TRY(const auto c, state.get<content>(id));
+    WEIR_TRY(const auto places, places_of(state, id));
+    auto rest = c.value.dag_size;
+    for (const auto& at : places.parts)
+      rest -= at.piece == piece_id ? 0 : std::min(rest, at.length);
+    size = std::max(size, rest);
+  }
+  return size;
+}
+
+/// Adds the bytes of the split contents to the live ones. Returns false if the piece is not known to be sparse.
+result<bool> add_part_size(const domain& env, const records::reader& state, const piece& p, std::uint64_t size,
+                           sparse_piece& sparse, piece_review& review) {
+  WEIR_TRY(const auto min_size, min_part_size(state, p.cid, sparse.split));
+  if (2 * (sparse.live + compressed_share(p, min_size)) >= size)
+    return false;
+  WEIR_TRY(const auto measured, find_part_size(env, p.cid, sparse.split));
+  review.needs_measure = !measured;
+  review.may_change_soon = review.may_change_soon || !measured || measured->is_outdated;
+  sparse.live += measured ? compressed_share(p, measured->bytes) : size;
+  return 2 * sparse.live < size;
+}
+
 } // namespace
 
 result<bool> seems_mostly_live(const records::reader& state, const piece& p) {
@@ -128,7 +160,10 @@ result<bool> seems_mostly_live(const records::reader& state, const piece& p) {
   return 2 * live >= size;
 }
 
-result<piece_review> review_piece(const records::reader& state, const cid& piece_id, epoch now) {
+result<piece_review> review_piece(const domain& env, const cid& piece_id) {
+  const auto newest = env.look();
+  const auto& state = *newest;
+  const auto now = env.clock->now();
   WEIR_TRY(const auto found, state.get<piece>(piece_id));
   const auto& p = found.value;
   WEIR_TRY(const auto prices, recorded_prices(state));
@@ -139,6 +174,8 @@ result<piece_review> review_piece(const records::reader& state, const cid& piece
     return review;
 
   sparse_piece sparse{piece_id};
+  WEIR_TRY(sparse.split, find_split_contents(state, env.archive.get(), p));
+  bool has_removed = false;
   mean_epoch removals;
   std::set<cid> roots;
   WEIR_TRY(const auto keys, state.keys<records::piece_contents>(piece_id));
@@ -148,6 +185,7 @@ result<piece_review> review_piece(const records::reader& state, const cid& piece
       continue;
     const bool is_removed = c->value.state == content_state::removed;
     sparse.is_under_way = sparse.is_under_way || (part == old_part && !is_removed);
+    has_removed = has_removed || is_removed || part == old_part;
     if (part == old_part)
       continue;
     if (const auto at = removal_epoch(c->value); is_removed && (at == no_epoch || now - at >= repacking_delay)) {
@@ -157,10 +195,13 @@ result<piece_review> review_piece(const records::reader& state, const cid& piece
     WEIR_TRY(const auto at, state.get<placement>({id, part}));
     if (p.encrypted) // the name list and the offsets of the live contents would be written again
       size = std::min(size, compressed_share(p, at.value.length) + p.catalog.size);
-    sparse.live += roots.insert(c->value.cid).second ? compressed_share(p, max_packed_size(c->value)) : 0;
+    // A file that changes every night loses a version every night, so its pieces cannot wait for a day without one.
+    const bool is_measured = sparse.split.contains(id) || (is_removed && at.value.parts != 1 && !sparse.split.empty());
+    sparse.live +=
+        !is_measured && roots.insert(c->value.cid).second ? compressed_share(p, max_packed_size(c->value)) : 0;
     review.may_change_soon = review.may_change_soon || is_removed;
-    WEIR_TRY(const bool is_bound, is_bound_to_piece(state, c->value, at.value));
-    if (2 * sparse.live >= size || (is_bound && !is_removed))
+    WEIR_TRY(const bool is_bound, is_bound_to_piece(state, c->value));
+    if (2 * sparse.live >= size || (!is_removed && (is_bound || (at.value.parts != 1 && !is_measured))))
       return piece_review{.may_change_soon = review.may_change_soon};
     if (is_removed)
       continue;
@@ -170,23 +211,47 @@ result<piece_review> review_piece(const records::reader& state, const cid& piece
     review.has_offloaded = review.has_offloaded || !c->value.local;
     if (review.contents.empty())
       sparse.target = target_of(p, c->value);
-    if (review.contents.size() < contents_per_move)
+    if (!is_measured && review.contents.size() < contents_per_move)
       review.contents.insert(id);
+  }
+  if (!sparse.split.empty()) {
+    if (!has_removed && now - p.created_at < min_removal_memory)
+      return review;
+    WEIR_TRY(const bool is_sparse, add_part_size(env, state, p, size, sparse, review));
+    if (!is_sparse)
+      return review;
   }
   sparse.dead = size - sparse.live;
   sparse.dead_since = removals.value_or(p.created_at);
-  if (!review.contents.empty() && pays_own_removal(*prices, sparse.dead, now - sparse.dead_since))
+  const bool has_live = !review.contents.empty() || !sparse.split.empty();
+  if (has_live && pays_own_removal(*prices, sparse.dead, now - sparse.dead_since))
     review.sparse = std::move(sparse);
   return review;
+}
+
+result<bool> can_repack(const records::reader& state, const content& c) {
+  WEIR_TRY(const bool is_bound, is_bound_to_piece(state, c));
+  return is_bound ? result<bool>{false} : is_settled_content(state, c);
+}
+
+void drop_overlapping(std::vector<sparse_piece>& pieces) {
+  std::ranges::sort(pieces, std::greater{}, &sparse_piece::dead);
+  std::set<content_id> taken;
+  std::vector<sparse_piece> kept;
+  for (auto& p : pieces)
+    if (std::ranges::none_of(p.split, [&taken](const content_id& id) { return taken.contains(id); })) {
+      taken.insert(p.split.begin(), p.split.end());
+      kept.push_back(std::move(p));
+    }
+  pieces = std::move(kept);
 }
 
 status check_movable(const records::reader& state, const cid& piece_id, const std::set<content_id>& contents) {
   for (const auto& id : contents) {
     WEIR_TRY(const auto c, state.get<content>(id));
     WEIR_TRY(const auto at, state.get<placement>({id, 0}));
-    WEIR_TRY(const bool is_bound, is_bound_to_piece(state, c.value, at.value));
-    WEIR_TRY(const bool is_settled, is_settled_content(state, c.value));
-    if (at.value.piece != piece_id || is_bound || !is_settled)
+    WEIR_TRY(const bool can_leave, can_repack(state, c.value));
+    if (at.value.piece != piece_id || at.value.parts != 1 || !can_leave)
       return fail(errc::changed, "A content of the piece has changed meanwhile.", id.value);
   }
   return {};

@@ -29,23 +29,29 @@ struct sparse_piece {
   cid piece{};
   repacking_target target{};
   std::uint64_t live = 0, dead = 0;
-  epoch dead_since{0};       ///< the mean, by bytes
-  bool is_under_way = false; ///< other contents have left it already
+  epoch dead_since{0};          ///< the mean, by bytes
+  bool is_under_way = false;    ///< other contents have left it already
+  std::set<content_id> split{}; ///< move as parts
 };
 
 struct piece_review {
   std::optional<sparse_piece> sparse{}; ///< none if the piece stays
-  std::set<content_id> contents{};      ///< to move next
+  std::set<content_id> contents{};      ///< to move next, whole
   bool has_offloaded = false;
+  bool needs_measure = false;   ///< it may be sparse: see part_sizes.hpp
   bool may_change_soon = false; ///< contents were just removed, or lack copies
 };
 
 /// Reads the contents of the piece, until half of it is found to be live.
-result<piece_review> review_piece(const records::reader& state, const cid& piece_id, epoch now);
+result<piece_review> review_piece(const domain& env, const cid& piece_id);
 /// Whether groups of contents fill half of the piece. Unlike `review_piece`, it counts equal contents several times.
 result<bool> seems_mostly_live(const records::reader& state, const piece& p);
 /// errc::changed unless the contents of a review can still leave their piece.
 status check_movable(const records::reader& state, const cid& piece_id, const std::set<content_id>& contents);
+/// Whether the content can leave a piece now.
+result<bool> can_repack(const records::reader& state, const content& c);
+/// Leaves out the pieces that share a split content with one that has more dead bytes. It moves one part at a time.
+void drop_overlapping(std::vector<sparse_piece>& pieces);
 
 enum class repacking_gain : std::uint8_t {
   none,

@@ -1,5 +1,6 @@
-// The service that moves the live contents out of mostly dead warm pieces. An item is the review of a piece, or
-// the decision on all sparse pieces.
+// The service that moves the live contents out of mostly dead warm pieces. An item is the review of a piece, the
+// measurement of split contents, or the decision on all sparse pieces.
+#include "actors/filecoin/warm/part_sizes.hpp"
 #include "actors/filecoin/warm/repacking.hpp"
 #include "actors/filecoin/warm/sparse_pieces.hpp"
 #include "actors/filecoin/warm/warm_service_base.hpp"
@@ -8,6 +9,7 @@
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 #include "actors/store/pieces/leaving_contents.hpp"
+#include "actors/store/pieces/part_mover.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -16,6 +18,7 @@ namespace weir::warm {
 namespace {
 
 constexpr const char* sparse_item = "sparse";
+constexpr const char* measure_item = "measure";
 /// One move holds the files of pieces up to this size, and its old pieces need up to eight requests for removal.
 constexpr std::uint64_t max_bytes_per_move = 8ULL << 30;
 constexpr std::size_t max_pieces_per_move = 8 * max_pieces_per_removal;
@@ -51,11 +54,11 @@ struct repacking_move {
 
 class warm_repacking_service : public service_base {
 public:
-  explicit warm_repacking_service(std::shared_ptr<piece_shelf> shelf)
+  warm_repacking_service(std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher, piece_options options)
       : service_base{{.events = {event_kind::content_removed, event_kind::piece_placed},
                       .contents = content_events::per_set},
                      {}},
-        shelf_{std::move(shelf)} {}
+        shelf_{std::move(shelf)}, fetcher_{std::move(fetcher)}, options_{options} {}
 
 private:
   status start(const records::reader& state) override {
@@ -85,7 +88,7 @@ private:
   }
 
   task<piece_review> read_review(const cid& id) const {
-    return run_blocking(pool_lane::read, [d = env(), id] { return review_piece(*d.look(), id, d.clock->now()); });
+    return run_blocking(pool_lane::read, [d = env(), id] { return review_piece(d, id); });
   }
 
   task<bool> is_worth_moving(const std::vector<sparse_piece>& pieces, bool may_wait) const {
@@ -107,6 +110,8 @@ private:
 
   /// Makes the contents reference their blocks. It retrieves the piece if they are not here.
   task<held_piece> hold_piece(cid id, std::set<content_id> contents) {
+    if (contents.empty())
+      co_return held_piece{id, {}, {}};
     held_piece held{id, std::move(contents), shelf_->claim(id)};
     const auto begin = [shelf = shelf_, id]() -> result<std::shared_ptr<const void>> { return shelf->begin_move(id); };
     WEIR_AWAIT(held.move, run_blocking(pool_lane::transfer, begin));
@@ -118,6 +123,28 @@ private:
     if (!is_held)
       co_return fail(errc::not_found, "A content of the piece cannot be read.");
     co_return held;
+  }
+
+  part_mover& mover() { return mover_ ? *mover_ : mover_.emplace(*this, shelf_, fetcher_, options_); }
+
+  /// Retrieves the piece if the blocks are not here. Its file can go again as soon as the new piece is written.
+  task<nothing> move_parts(cid id, std::set<content_id> contents) {
+    const auto take_claim = [shelf = shelf_, id]() -> result<std::shared_ptr<const void>> { return shelf->claim(id); };
+    WEIR_AWAIT(const auto claim, run_blocking(pool_lane::transfer, take_claim));
+    const auto may_move = [](const records::reader& state, const content& c, const placement&) {
+      return can_repack(state, c);
+    };
+    const part_move_order order{id, std::move(contents), may_move};
+    WEIR_AWAIT_RESULT(auto moved, mover().move(order));
+    if (!moved && (moved.error().code == errc::not_found || moved.error().code == errc::corrupt)) {
+      WEIR_AWAIT_CHECK(ask(restore_piece{id}));
+      WEIR_AWAIT_RESULT(moved, mover().move(order));
+    }
+    WEIR_CO_CHECK(moved);
+    if (*moved == 0)
+      co_return fail(errc::changed, "The contents of the piece have changed meanwhile.");
+    spdlog::info("repacking the parts that {} contents have in piece {}", *moved, id.text());
+    co_return nothing{};
   }
 
   /// Each try can download the piece, so the usual retries would be too frequent.
@@ -192,9 +219,18 @@ private:
         WEIR_AWAIT_CHECK(release(move.contents));
         break;
       }
-      spdlog::info("repacking {} contents of {} pieces, most of which are no longer needed", move.contents.size(),
-                   move.pieces.size());
-      for (const auto& held : move.held) {
+      if (!move.contents.empty())
+        spdlog::info("repacking {} contents of {} pieces, most of which are no longer needed", move.contents.size(),
+                     move.pieces.size());
+      for (std::size_t i = 0; i < move.held.size(); ++i) {
+        const auto& held = move.held[i];
+        if (!move.pieces[i].split.empty()) {
+          WEIR_AWAIT_RESULT(const auto moved, move_parts(held.piece, move.pieces[i].split));
+          if (!moved) {
+            postpone(held.piece, moved.error());
+            continue;
+          }
+        }
         retry_waits_.erase(held.piece);
         sparse_.erase(held.piece);
         if (held.contents.size() == contents_per_move) // it may have more
@@ -216,7 +252,8 @@ private:
           std::ranges::find_if(by_target, [&entry](const auto& of) { return of[0].target == entry.second.target; });
       (same == by_target.end() ? by_target.emplace_back() : *same).push_back(entry.second);
     }
-    for (const auto& pieces : by_target) {
+    for (auto& pieces : by_target) {
+      drop_overlapping(pieces);
       WEIR_AWAIT(const bool is_worth_it, is_worth_moving(pieces, true));
       if (is_worth_it) {
         WEIR_AWAIT_CHECK(repack(pieces));
@@ -232,7 +269,7 @@ private:
     WEIR_CO_TRY(const auto p, newest()->find<piece>(id));
     if (!p || !is_rented(p->value)) {
       retry_waits_.erase(id);
-      co_return nothing{};
+      co_return to_result(forget_part_size(env(), id));
     }
     if (unreviewed_.erase(key) != 0) { // a start must not read every content
       const auto estimate = [state = newest(), record = p->value] { return seems_mostly_live(*state, record); };
@@ -245,15 +282,38 @@ private:
     WEIR_AWAIT(const auto found, read_review(id));
     if (found.sparse)
       sparse_[id] = *found.sparse;
+    if (found.needs_measure && unmeasured_.insert(id).second)
+      mark(measure_item);
     mark_at(key, current_epoch() + (found.may_change_soon ? repacking_delay : repacking_review_interval));
     co_return nothing{};
   }
 
+  /// It reads from providers, so it waits while the node may be offline. The pieces' next reviews ask again.
+  task<nothing> measure() {
+    if (!can_make_copies())
+      unmeasured_.clear();
+    std::set<cid> pieces;
+    while (!unmeasured_.empty() && pieces.size() < max_measured_pieces)
+      pieces.insert(unmeasured_.extract(unmeasured_.begin()));
+    if (!unmeasured_.empty())
+      mark(measure_item);
+    WEIR_AWAIT_CHECK(measure_parts(*this, mover().locator(), pieces));
+    for (const auto& id : pieces)
+      mark(id.text());
+    co_return nothing{};
+  }
+
   task<nothing> reconcile(const std::string& key) override {
+    if (key == measure_item)
+      return measure();
     return key == sparse_item ? decide() : update_review(cid_of(key));
   }
 
   std::shared_ptr<piece_shelf> shelf_;
+  fetcher_actor fetcher_;
+  piece_options options_;
+  std::optional<part_mover> mover_; ///< made on its first use, when the actor runs
+  std::set<cid> unmeasured_;
   std::set<std::string> unreviewed_;   ///< since the start
   std::map<cid, sparse_piece> sparse_; ///< as of their last reviews
   std::map<cid, epoch_delta> retry_waits_;
@@ -262,8 +322,9 @@ private:
 
 } // namespace
 
-std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf) {
-  return std::make_shared<warm_repacking_service>(std::move(shelf));
+std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher,
+                                                piece_options options) {
+  return std::make_shared<warm_repacking_service>(std::move(shelf), std::move(fetcher), options);
 }
 
 } // namespace weir::warm

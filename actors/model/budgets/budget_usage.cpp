@@ -3,6 +3,7 @@
 #include "actors/model/budgets/ordered_pieces.hpp"
 #include "actors/model/budgets/tables.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/grade/copy_grade.hpp"
@@ -175,7 +176,7 @@ result<std::map<owner_id, std::uint32_t>> replaced_copies(const records::reader&
     WEIR_TRY(const auto places, places_of(state, c.id));
     if (std::ranges::find(places.parts, piece_id, &placement::piece) == places.parts.end())
       continue;
-    const auto& old = places.old;
+    const auto old = has_old_place(places, piece_id) ? places.old : std::nullopt;
     if (old && !holders.contains(old->piece)) {
       WEIR_TRY(holders[old->piece], count_warm_holders(state, old->piece));
     }

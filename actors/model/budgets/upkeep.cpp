@@ -1,6 +1,7 @@
 #include "actors/model/budgets/upkeep.hpp"
 
 #include "actors/model/budgets/budget.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -50,7 +51,10 @@ result<bool> continues_old_piece(const records::reader& state, const cid& piece_
   WEIR_TRY(const auto keys, records::loose_keys_of_piece(state, piece_id));
   for (const auto& [in, id, part] : keys) {
     WEIR_TRY(const auto old, state.find<placement>({id, old_part}));
-    if (old && part != old_part)
+    if (!old || part == old_part)
+      continue;
+    WEIR_TRY(const auto places, places_of(state, id));
+    if (has_old_place(places, piece_id))
       return true;
   }
   return false;

@@ -1,5 +1,6 @@
 #include "actors/model/deals/repair_rule.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
 
 #include <algorithm>
@@ -85,8 +86,9 @@ result<bool> is_out_of_reach(const records::reader& state, const content_places&
   };
   for (const auto& at : places.parts) {
     WEIR_TRY(const bool lacks_part, is_missing(at.piece));
-    if (lacks_part)
-      return places.old ? is_missing(places.old->piece) : result<bool>{true};
+    WEIR_TRY(const bool lacks_old, lacks_part&& has_old_place(places, at) ? is_missing(places.old->piece) : true);
+    if (lacks_part && lacks_old)
+      return true;
   }
   return false;
 }

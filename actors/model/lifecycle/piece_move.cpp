@@ -1,5 +1,6 @@
 #include "actors/model/lifecycle/piece_move.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/gate/release_gate.hpp"
@@ -32,11 +33,18 @@ status piece_move::leave(const content& c, std::span<const placement> from) {
     WEIR_TRY(auto* const left, source_of(at.piece));
     left->left.insert(c.id);
   }
-  if (from.empty() || from[0].parts != 1 || c.terms.own) // deals on a content's own terms are not carried over
+  if (from.empty() || c.terms.own) // deals on a content's own terms are not carried over
+    return {};
+  WEIR_TRY(const auto earlier, state_.find<placement>({c.id, old_part}));
+  if (earlier && earlier->value.parts != 1) { // without the other parts it does not restore the content
+    WEIR_TRY(auto* const claimed, source_of(earlier->value.piece));
+    claimed->released.insert(c.id);
+    t_.remove(*earlier);
+  }
+  if (from[0].parts != 1)
     return {};
   auto& left = sources_.at(from[0].piece);
   const auto& deals = left.needs.deals();
-  WEIR_TRY(const auto earlier, state_.find<placement>({c.id, old_part}));
   if (earlier) {
     t_.must_be_unchanged(*earlier);
     WEIR_TRY(auto* const claimed, source_of(earlier->value.piece));
@@ -46,10 +54,36 @@ status piece_move::leave(const content& c, std::span<const placement> from) {
   } else if (deals.good + deals.written_off_deals == 0) {
     return {};
   }
-  auto old_place = from[0];
-  old_place.part = old_part;
-  t_.put(old_place, earlier ? &earlier->value : nullptr);
-  left.claiming.insert(c.id);
+  claim(left, from[0], earlier ? &earlier->value : nullptr);
+  return {};
+}
+
+void piece_move::claim(source& left, placement from, const placement* earlier) {
+  from.part = old_part;
+  t_.put(from, earlier);
+  left.claiming.insert(from.content);
+}
+
+status piece_move::replace_part(const stored<content>& c, const placement& from, std::span<const placement> parts,
+                                const bucket_id& packed_in) {
+  WEIR_TRY(const auto before, places_of(state_, c.value.id));
+  if (before.old && !has_old_place(before, from))
+    return fail(errc::changed, "Another part of the content is moving.", c.value.id.value);
+  WEIR_TRY(auto* const left, source_of(from.piece));
+  left->left.insert(c.value.id);
+  if (const auto& deals = left->needs.deals(); !before.old && deals.good + deals.written_off_deals != 0)
+    claim(*left, from, nullptr);
+  for (const auto& at : parts) { // a file can have thousands, so the unchanged ones are not written
+    const auto* replaced = at.part < before.parts.size() ? &before.parts[at.part] : nullptr;
+    if (replaced == nullptr || replaced->piece != at.piece || replaced->parts != at.parts)
+      t_.put(at, replaced);
+    if (at.part + from.parts <= at.parts)
+      targets_.insert(at.piece);
+  }
+  auto after = c.value;
+  after.bucket = packed_in;
+  t_.update(c, after);
+  t_.say(event_kind::content_packed, after.id.value, after.owner, {fact("piece", parts[0].piece)});
   return {};
 }
 

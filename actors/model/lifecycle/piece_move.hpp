@@ -18,10 +18,14 @@ public:
   /// Both must outlive the move.
   piece_move(const records::reader& state, transaction_builder& t) : state_{state}, t_{t} {}
 
-  // Each content may pass through one of these five, once.
+  // Each content may pass through one of these six, once.
 
   /// Gives the content these placements, in the order of their parts, instead of its present ones.
   status place(const content& c, std::span<const placement> parts);
+  /// Replaces the part `from` by the first of `parts`, which were packed as `packed_in`. The last are its other parts.
+  /// A content that is moving already can replace only a part that its old place stands in for.
+  status replace_part(const stored<content>& c, const placement& from, std::span<const placement> parts,
+                      const bucket_id& packed_in);
   /// Moves the content's parts in `from` to a piece that has the same bytes at the same offsets.
   status place_in_padded(const content& c, const cid& from, const cid& padded);
   /// Takes the content out of its pieces. The caller places it in the same transaction.
@@ -50,6 +54,7 @@ private:
 
   result<source*> source_of(const cid& piece_id);
   status leave(const content& c, std::span<const placement> from);
+  void claim(source& left, placement from, const placement* earlier);
   result<bool> update_source(const cid& piece_id, source& from);
 
   const records::reader& state_;

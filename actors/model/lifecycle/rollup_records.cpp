@@ -1,6 +1,7 @@
 // The transaction that moves a piece and its contents along their life lines.
 #include "actors/model/lifecycle/rollup_records.hpp"
 #include "actors/model/collections/held_deletions.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
@@ -65,7 +66,7 @@ struct rolling {
     auto own = c.terms.own ? c.id : content_id{};
     std::vector<deal_tally> parts;
     for (auto& at : places.readable()) {
-      WEIR_TRY(auto t, places.old ? tally_with(at.piece, places.old->piece) : tally_of(at.piece, own));
+      WEIR_TRY(auto t, has_old_place(places, at) ? tally_with(at.piece, places.old->piece) : tally_of(at.piece, own));
       parts.push_back(t);
     }
     return parts;
@@ -159,12 +160,9 @@ struct rolling {
       return false;
     bool missing = false;
     for (auto& at : places.readable()) {
-      WEIR_TRY(bool held, has_source(at.piece));
-      missing = missing || (!held && (only_in_piece || !is_elsewhere(c, at.piece)));
-    }
-    if (missing && places.old) {
-      WEIR_TRY(bool held, has_source(places.old->piece));
-      missing = !held;
+      WEIR_TRY(const bool held, has_source(at.piece));
+      WEIR_TRY(const bool is_in_old, !held && has_old_place(places, at) ? has_source(places.old->piece) : false);
+      missing = missing || (!held && !is_in_old && (only_in_piece || !is_elsewhere(c, at.piece)));
     }
     if (!missing)
       return false;
@@ -183,7 +181,8 @@ struct rolling {
 
   /// A split content shows the worst problem of its pieces, whichever of them is being rolled up.
   status add_problems_of_parts(content& c, const content_places& places) const {
-    if (places.parts.size() < 2 || places.old || c.terms.own || c.state == content_state::active || c.copies == 0)
+    const bool moves_whole = places.old && places.old->parts == 1;
+    if (places.parts.size() < 2 || moves_whole || c.terms.own || c.state == content_state::active || c.copies == 0)
       return {};
     c.problem = {};
     for (const auto& at : places.parts) {

@@ -1,5 +1,6 @@
 #include "actors/model/verdict/copy_inspector.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/replications.hpp"
@@ -174,13 +175,13 @@ result<copy_outlook> copy_inspector::inspect(const content& c) {
   if (c.state == content_state::removed || c.state == content_state::failed)
     return all;
   WEIR_TRY(const auto places, places_of(state_, c.id));
-  const auto old_piece = places.old ? places.old->piece : cid{};
   // A new deal often fails its first check, because the provider has not indexed the piece yet. That is no
   // risk while the content is local.
   const bool relies_on_copies =
       c.state == content_state::active || c.state == content_state::degraded || (!c.local && !c.terms.own);
   bool has_end = true;
   for (const auto& place : places.readable()) {
+    const auto old_piece = has_old_place(places, place) ? places.old->piece : cid{};
     const std::tuple key{place.piece, old_piece, c.terms.own ? c.id : content_id{}, c.copies};
     if (!parts_.contains(key)) {
       if (parts_.size() == max_cached)

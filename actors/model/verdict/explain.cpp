@@ -1,6 +1,7 @@
 #include "actors/model/verdict/explain.hpp"
 
 #include "actors/model/buckets/warm_wait.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/unpacked_contents.hpp"
@@ -262,8 +263,8 @@ status explain_old_place(const records::reader& state, explanation& e, const pla
 status explain_pieces(const records::reader& state, explanation& e, const content_places& places, epoch now) {
   for (auto& at : places.parts) {
     WEIR_TRY(auto p, look_at_piece(state, e.content.id, at.piece));
-    explain_deals(e, p, places.old.has_value(), now);
-    if (at.parts > 1)
+    explain_deals(e, p, has_old_place(places, at), now);
+    if (at.parts > 1 && !(p.piece.encrypted && p.piece.providers.is_warm())) // those are repacked
       WEIR_CHECK(explain_dead_bytes(state, e, p.piece));
     e.pieces.push_back(std::move(p));
   }

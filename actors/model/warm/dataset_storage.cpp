@@ -1,6 +1,7 @@
 #include "actors/model/warm/dataset_storage.hpp"
 
 #include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/pieces/options.hpp"
 #include "actors/model/warm/storage_rules.hpp"

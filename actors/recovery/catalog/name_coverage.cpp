@@ -1,5 +1,6 @@
 #include "actors/recovery/catalog/name_coverage.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
@@ -119,6 +120,10 @@ result<bool> name_coverage::covers(const content_id& id, revision named_at, revi
     at.rev = std::max(at.rev, placed_at);
     WEIR_TRY(const auto p, facts_of(at.value.piece));
     const bool was_packed_here = record->value.bucket == p.bucket;
+    if (at.value.part == old_part && at.value.parts != 1) { // the catalog may have the parts from before the move
+      WEIR_TRY(is_located, is_located ? result<bool>{true} : was_placed_as_before_move(id));
+      break;
+    }
     if (at.value.part == old_part) { // it comes last, and holds all of the content
       WEIR_TRY(const bool was_there, was_placed_in(id, at.value.piece));
       is_listed = is_listed && places.size() > 1;
@@ -168,6 +173,15 @@ result<bool> name_coverage::was_placed_in(const content_id& id, const cid& piece
     return false;
   WEIR_TRY(const auto at, (*before)->find<placement>({id, 0}));
   return at && at->value.piece == piece_id;
+}
+
+result<bool> name_coverage::was_placed_as_before_move(const content_id& id) const {
+  const auto before = store_->view_at(unchanged_until_);
+  if (!before)
+    return false;
+  WEIR_TRY(const auto then, places_of(**before, id));
+  WEIR_TRY(const auto now, places_of(*state_, id));
+  return std::ranges::is_permutation(then.parts, parts_before_move(now), {}, &placement::piece, &placement::piece);
 }
 
 /// The revision that gave the record its present name, or any that the catalog covers. A later one if the journal

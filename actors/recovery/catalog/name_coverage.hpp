@@ -59,6 +59,7 @@ private:
   result<piece_facts> facts_of(const cid& id);
   bool was_waiting(const content_id& id) const;
   result<bool> was_placed_in(const content_id& id, const cid& piece_id) const;
+  result<bool> was_placed_as_before_move(const content_id& id) const;
   result<revision> last_renaming(table_id table, const std::string& key) const;
 
   const records::record_store* store_;

@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_content.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -61,13 +62,11 @@ private:
 
   result<bool> has_sound_copies(const content_id& id, std::uint32_t copies) {
     WEIR_TRY(const auto places, places_of(state_, id));
-    WEIR_TRY(const auto old, places.old ? sound_copies_of(places.old->piece) : result<std::uint32_t>{0U});
-    bool has_all = !places.parts.empty();
-    for (const auto& at : places.parts) {
-      WEIR_TRY(const auto sound, sound_copies_of(at.piece));
-      has_all = has_all && sound >= copies;
-    }
-    return has_all || old >= copies;
+    WEIR_TRY(const bool has_all, has_every_part(places, [&](const cid& piece_id) -> result<bool> {
+               WEIR_TRY(const auto sound, sound_copies_of(piece_id));
+               return sound >= copies;
+             }));
+    return has_all || copies == 0;
   }
 
   result<std::uint32_t> sound_copies_of(const cid& piece_id) {

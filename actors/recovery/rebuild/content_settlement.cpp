@@ -1,5 +1,6 @@
 // The recovered node has no bytes, so nothing may wait for packing: a content is in pieces with deals, or it is lost.
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
@@ -26,7 +27,7 @@ public:
     auto after = before;
     after.local = false;
     WEIR_TRY(auto places, places_of(state, before.id));
-    if (places.old && !c_.is_stored(places.parts))
+    if (places.old && lacks_new_part(places))
       WEIR_CHECK(undo_repacking(state, after, places));
     WEIR_TRY(const bool is_replaced, datasets::is_replaced_content(state, before));
     if (after.owner != catalog_owner && !is_replaced) {
@@ -49,16 +50,23 @@ private:
     return !parts.empty() && parts.size() == parts.front().parts;
   }
 
+  bool lacks_new_part(const content_places& places) const {
+    if (places.old->parts == 1)
+      return !c_.is_stored(places.parts);
+    return std::ranges::any_of(
+        places.parts, [&](const placement& at) { return has_old_place(places, at) && !c_.is_stored(at.piece); });
+  }
+
   /// The new piece never reached a provider, so the old one has to be renewed.
   status undo_repacking(const records::reader& state, content& moved, content_places& places) {
     auto& batch = c_.writer.batch();
-    auto back = places.old.value();
+    const auto back = places.old.value();
     batch.erase(back);
     for (const auto& at : places.parts)
       batch.erase(at);
-    back.part = 0;
-    batch.put(back, static_cast<const placement*>(nullptr));
-    places = {{back}, {}};
+    places = {parts_before_move(places), {}};
+    for (const auto& at : places.parts)
+      batch.put(at, static_cast<const placement*>(nullptr));
     revived.insert(back.piece);
     WEIR_TRY(const auto old, state.get<piece>(back.piece));
     if (moved.encryption == encryption_choice::on && !old.value.encrypted) {

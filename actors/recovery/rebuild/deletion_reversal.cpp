@@ -1,6 +1,7 @@
 // Makes each collection consistent: undoes the held deletions that followed a write which does not come back.
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -76,7 +77,7 @@ private:
       return content_fate::readable;
     if (c_.is_stored(places.parts))
       return content_fate::sealing;
-    if (places.old && c_.is_stored(places.old->piece))
+    if (c_.is_stored(parts_before_move(places)))
       return content_fate::readable;
     WEIR_TRY(const bool was_deleted, was_deleted_by_payer(places));
     if (was_deleted)

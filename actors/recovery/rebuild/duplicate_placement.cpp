@@ -1,5 +1,6 @@
 // A content whose bytes an earlier piece has is placed there, and is in no name list. The part of the catalog that is
 // written with its bucket still shows it waiting, so the recovery repeats the search.
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/same_cid.hpp"
@@ -40,10 +41,8 @@ private:
     if (twin.unverified || twin.terms.own || twin.state < content_state::packed)
       return {};
     WEIR_TRY(auto places, places_of(*state_, twin.id));
-    if (!c_.is_stored(places.parts) && places.old) {
-      places.parts = {*places.old};
-      places.parts.front().part = 0;
-    }
+    if (!c_.is_stored(places.parts))
+      places.parts = parts_before_move(places);
     if (!c_.is_stored(places.parts))
       return {};
     WEIR_TRY(const auto row, state_->get<piece>(places.parts.front().piece));

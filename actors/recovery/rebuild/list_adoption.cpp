@@ -25,6 +25,15 @@ struct listed_parts {
   bool is_whole() const { return found.size() == found.begin()->second.parts; }
 };
 
+/// The one earlier part that the listed ones replace, if their last ones are all the others.
+std::optional<placement> find_moved_part(std::vector<placement> before, const listed_parts& after) {
+  auto last = after.found.rbegin();
+  for (; before.size() > 1 && last != after.found.rend(); ++last)
+    if (std::erase_if(before, [&last](const placement& at) { return at.piece == last->second.piece; }) != 1)
+      return std::nullopt;
+  return last == after.found.rend() ? std::nullopt : std::optional{before.front()};
+}
+
 class list_adopter {
 public:
   list_adopter(const step_context& c, const catalog_coverage& coverage)
@@ -181,16 +190,16 @@ private:
     WEIR_TRY(const auto places, places_of(staged_.state(), parts.record.id));
     if (!c_.is_stored(places.parts))
       return place(parts, places);
-    auto old = places.parts.front();
+    const auto& old = places.parts.front();
     WEIR_TRY(const auto in, staged_.find<piece>(old.piece));
     const bool is_earlier = !in || in->names.lineage != list().lineage || in->names.at < list().at;
     const bool may_move = coverage_.covers(list()) ? is_new_piece_ : !coverage_.outranks(list(), old);
-    if (is_earlier && may_move && old.parts == 1 && !parts.record.terms.own) {
-      old.part = old_part;
-      WEIR_CHECK(staged_.put(old));
-      return place(parts, places);
+    if (auto left = find_moved_part(places.parts, parts); left && is_earlier && may_move && !parts.record.terms.own) {
+      left->part = old_part;
+      WEIR_CHECK(place(parts, places));
+      return staged_.put(*left);
     }
-    // A split content is packed again only after one of its pieces has stopped returning its bytes.
+    // A split content is packed again whole only after one of its pieces has stopped returning its bytes.
     if (is_earlier && may_move && in && in->encrypted && in->names.lineage == list().lineage && !parts.record.terms.own)
       return place(parts, places);
     if (in && !in->encrypted)
@@ -201,7 +210,8 @@ private:
   status place(const listed_parts& parts, const content_places& before) {
     for (const auto& at : before.parts)
       staged_.erase(at);
-    if (before.old && before.old->piece == parts.found.begin()->second.piece) // its new piece is not with providers
+    // Either its new piece is not with providers, or the old place stood beside the parts that are replaced.
+    if (before.old && (before.old->piece == parts.found.begin()->second.piece || before.old->parts != 1))
       staged_.erase(*before.old);
     for (const auto& [number, at] : parts.found)
       WEIR_CHECK(staged_.put(at));

@@ -1,5 +1,6 @@
 #include "actors/recovery/runs/readable_copies.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
@@ -42,15 +43,20 @@ result<copy_count> copy_counter::of_piece(const cid& id) {
 
 result<copy_count> copy_counter::of_content(const content_id& id) {
   WEIR_TRY(const auto places, places_of(state_, id));
-  auto all = places.parts.empty() ? copy_count{} : copy_count{UINT32_MAX, true};
+  WEIR_TRY(const auto old, places.old ? of_piece(places.old->piece) : result<copy_count>{copy_count{}});
+  if (places.parts.empty())
+    return old.readable > 0 ? old : copy_count{0, old.had_copy};
+  copy_count all{UINT32_MAX, true};
   for (const auto& at : places.parts) {
-    WEIR_TRY(const auto part, of_piece(at.piece));
+    WEIR_TRY(auto part, of_piece(at.piece));
+    if (has_old_place(places, at)) {
+      part.had_copy |= old.had_copy;
+      part = old.readable > part.readable ? old : part;
+    }
     all = {std::min(all.readable, part.readable), all.had_copy && part.had_copy, all.has_trouble || part.has_trouble,
            all.is_blocked || part.is_blocked};
   }
-  WEIR_TRY(const auto old, places.old ? of_piece(places.old->piece) : result<copy_count>{copy_count{}});
-  all.had_copy |= old.had_copy;
-  return old.readable > all.readable ? old : all;
+  return all;
 }
 
 } // namespace weir::recovery

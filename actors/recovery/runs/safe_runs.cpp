@@ -1,5 +1,6 @@
 #include "actors/recovery/runs/safe_runs.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -89,11 +90,7 @@ result<bool> run_judge::is_located(const content& c) {
     return found_pieces_[id] = found;
   };
   WEIR_TRY(const auto places, places_of(state_, c.id));
-  bool has_all = !places.parts.empty();
-  for (auto at = places.parts.begin(); has_all && at != places.parts.end(); ++at) {
-    WEIR_TRY(has_all, is_found(at->piece));
-  }
-  return has_all || !places.old ? result<bool>{has_all} : is_found(places.old->piece);
+  return has_every_part(places, is_found);
 }
 
 result<std::vector<run_judge::unsafe_share>> run_judge::find_unsafe_shares(const collection_id& id) {

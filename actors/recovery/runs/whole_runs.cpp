@@ -3,6 +3,7 @@
 #include "actors/collections/entries.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_content.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/grade/copy_grade.hpp"
@@ -121,17 +122,13 @@ result<bool> can_be_read(const records::reader& state, const content& c, const s
     return false;
   if (c.local)
     return true;
-  const auto is_served = [&](const placement& at) {
-    if (unreadable.contains(at.piece))
+  const auto is_served = [&](const cid& id) {
+    if (unreadable.contains(id))
       return result<bool>{false};
-    return vaults::is_intact_in_vault(state, at.piece) ? result<bool>{true} : has_serving_provider(state, at.piece);
+    return vaults::is_intact_in_vault(state, id) ? result<bool>{true} : has_serving_provider(state, id);
   };
   WEIR_TRY(const auto places, places_of(state, c.id));
-  bool has_all = !places.parts.empty();
-  for (auto at = places.parts.begin(); has_all && at != places.parts.end(); ++at) {
-    WEIR_TRY(has_all, is_served(*at));
-  }
-  return has_all || !places.old ? result<bool>{has_all} : is_served(*places.old);
+  return has_every_part(places, is_served);
 }
 
 } // namespace

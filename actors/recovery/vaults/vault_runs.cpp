@@ -1,6 +1,7 @@
 #include "actors/recovery/vaults/vault_runs.hpp"
 
 #include "actors/collections/sync_runs.hpp"
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/runs/whole_runs.hpp"
 
@@ -18,13 +19,14 @@ enum class presence : std::uint8_t { intact, coming, absent };
 
 result<presence> presence_of(const records::reader& state, const held_pieces& pieces, const content& c) {
   WEIR_TRY(const auto places, places_of(state, c.id));
-  if (places.old && pieces.intact.contains(places.old->piece))
+  const bool has_old = places.old && pieces.intact.contains(places.old->piece);
+  if (has_old && places.old->parts == 1)
     return presence::intact;
   if (places.parts.empty() || places.parts.size() != places.parts.front().parts)
     return c.local && c.copies != 0 && c.state != content_state::failed ? presence::coming : presence::absent;
   auto worst = presence::intact;
   for (const auto& at : places.parts)
-    if (!pieces.intact.contains(at.piece))
+    if (!pieces.intact.contains(at.piece) && !(has_old && has_old_place(places, at)))
       worst = std::max(worst, pieces.coming.contains(at.piece) ? presence::coming : presence::absent);
   return worst;
 }

@@ -1,5 +1,6 @@
 #include "actors/store/local_store/content_restorer.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/store/holdings/disk_account.hpp"
@@ -105,7 +106,7 @@ task<content> content_restorer::restore_found(content c) {
     co_return restored.error();
   if (!restored) {
     claimed.clear();
-    WEIR_AWAIT_CHECK(restore_from_former_piece(c, places.old->piece, restored.error()));
+    WEIR_AWAIT_CHECK(restore_from_former_piece(c, parts_before_move(places), restored.error()));
   } else if (c.unverified) {
     WEIR_AWAIT_CHECK(
         parts_.run([root = c.cid, first = readable.empty() ? cid{} : readable.front().piece](
@@ -131,9 +132,11 @@ task<nothing> content_restorer::claim_and_restore(cid piece_id, claimed_pieces& 
 
 /// A repacked content is with the providers of its former piece until the new one has active deals. It has left that
 /// piece, so it references its blocks itself.
-task<nothing> content_restorer::restore_from_former_piece(const content& c, cid former, const error& first_failure) {
+task<nothing> content_restorer::restore_from_former_piece(const content& c, std::vector<placement> former,
+                                                          const error& first_failure) {
   claimed_pieces claimed;
-  WEIR_AWAIT_CHECK(claim_and_restore(former, claimed));
+  for (const auto& at : former)
+    WEIR_AWAIT_CHECK(claim_and_restore(at.piece, claimed));
   WEIR_AWAIT(const bool is_complete,
              parts_.run([c](const domain& d, piece_shelf& shelf) { return hold_blocks(shelf, c, while_running(d)); }));
   if (!is_complete)

@@ -19,7 +19,7 @@ private:
   task<content> restore_found(content c);
   bool is_intact_here(const content& c, const std::vector<placement>& places) const;
   task<nothing> claim_and_restore(cid piece_id, claimed_pieces& claimed);
-  task<nothing> restore_from_former_piece(const content& c, cid former, const error& first_failure);
+  task<nothing> restore_from_former_piece(const content& c, std::vector<placement> former, const error& first_failure);
   task<content> record_as_local(content_id id, const claimed_pieces& claimed);
 
   const store_parts& parts_;

@@ -13,11 +13,11 @@ namespace local_store {
 class store_service final : public service {
 public:
   store_service(std::shared_ptr<piece_shelf> shelf, car_supplier_actor car_supplier, fetcher_actor fetcher,
-                deal_policy policy, scrub_options scrubs)
+                deal_policy policy, scrub_options scrubs, piece_options pieces)
       : service{{.events = watched_events(),
                  .contents = content_events::per_set,
                  .notifications = {notification::kind::room_returned}}},
-        parts_{*this, std::move(shelf), std::move(car_supplier), std::move(fetcher)}, evictor_{parts_, policy},
+        parts_{*this, std::move(shelf), std::move(car_supplier), std::move(fetcher), pieces}, evictor_{parts_, policy},
         scrubs_{scrubs} {
     serve(&store_service::on_restore_piece);
     serve(&store_service::on_restore_content);
@@ -120,9 +120,10 @@ private:
 } // namespace local_store
 
 std::shared_ptr<service> make_local_store(std::shared_ptr<piece_shelf> shelf, car_supplier_actor car_supplier,
-                                          fetcher_actor fetcher, deal_policy policy, scrub_options scrubs) {
+                                          fetcher_actor fetcher, deal_policy policy, scrub_options scrubs,
+                                          piece_options pieces) {
   return std::make_shared<local_store::store_service>(std::move(shelf), std::move(car_supplier), std::move(fetcher),
-                                                      policy, scrubs);
+                                                      policy, scrubs, pieces);
 }
 
 void connect_local_store(piece_shelf& shelf, const caf::weak_actor_ptr& to) {

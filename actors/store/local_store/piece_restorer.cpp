@@ -1,5 +1,6 @@
 #include "actors/store/local_store/piece_restorer.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/repair_rule.hpp"
@@ -29,7 +30,7 @@ result<std::set<cid>> former_pieces_of(const records::reader& state, const cid& 
     return found;
   WEIR_CHECK(records::each_set_of_piece(state, id, [&](const records::content_set& set) -> result<bool> {
     WEIR_TRY(const auto places, places_of(state, set.sample.id));
-    if (places.old && std::ranges::count(places.parts, id, &placement::piece) != 0)
+    if (has_old_place(places, id))
       found.insert(places.old->piece);
     return true;
   }));

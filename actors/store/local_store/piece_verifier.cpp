@@ -183,6 +183,25 @@ status piece_verifier::announce_if_only_copy(const cid& id) {
   return {};
 }
 
+/// Only the leader packs. On another member a split content leaves whole, or waits for the leader.
+task<std::size_t> piece_verifier::salvage_parts(cid id, std::set<content_id>& examined) {
+  const auto& d = parts_.env();
+  if (d.cluster && !d.cluster->leading)
+    co_return std::size_t{0};
+  WEIR_AWAIT(const auto order,
+             parts_.run([id](const domain& env, piece_shelf&) { return plan_part_salvage(env, id); }));
+  examined = order.contents;
+  if (examined.empty())
+    co_return std::size_t{0};
+  if (!mover_)
+    mover_.emplace(parts_.owner, parts_.shelf, parts_.fetcher, parts_.pieces);
+  WEIR_AWAIT(const auto claim, parts_.claim(id));
+  WEIR_AWAIT(const auto count, mover_->move(order));
+  if (count > 0)
+    spdlog::warn("piece {}: no provider has a copy; repacking the parts of {} contents", id.text(), count);
+  co_return count;
+}
+
 /// Every retry of the deal maker asks for this, so a piece that no content could leave is read only once a day.
 task<nothing> piece_verifier::salvage(cid id) {
   if (const auto last = salvaged_.find(id);
@@ -190,14 +209,17 @@ task<nothing> piece_verifier::salvage(cid id) {
     co_return nothing{};
   struct leaving {
     std::shared_ptr<const void> move;
-    std::set<content_id> contents;
+    std::set<content_id> contents, split;
   };
   const auto held = std::make_shared<leaving>();
+  WEIR_AWAIT_RESULT(const auto parts, salvage_parts(id, held->split));
   WEIR_AWAIT(const bool can_leave, read_in_turn([id, held](const domain& d, piece_shelf& shelf) -> result<bool> {
                held->move = shelf.begin_move(id);
-               WEIR_TRY(held->contents, hold_whole(shelf, *d.look(), id, while_running(d)));
+               WEIR_TRY(held->contents, hold_whole(shelf, *d.look(), id, while_running(d), held->split));
                return !held->contents.empty();
              }));
+  if (!can_leave && !parts)
+    co_return parts.error();
   salvaged_[id] = parts_.owner.current_epoch();
   if (!can_leave)
     co_return nothing{};

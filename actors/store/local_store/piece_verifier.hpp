@@ -4,6 +4,7 @@
 // A file counts as damaged after two reads have failed. It is then written again from its segments, which helps if the
 // damage lies between them. If no member or provider has the piece, its intact contents leave it (salvage.hpp).
 #include "actors/store/local_store/store_parts.hpp"
+#include "actors/store/pieces/part_mover.hpp"
 
 #include <deque>
 #include <map>
@@ -32,8 +33,10 @@ private:
   void announce_damage(const cid& id);
   status announce_if_only_copy(const cid& id);
   task<nothing> salvage(cid id);
+  task<std::size_t> salvage_parts(cid id, std::set<content_id>& examined);
 
   const store_parts& parts_;
+  std::optional<part_mover> mover_; ///< made on its first use, when the actor runs
   std::size_t reads_ = 0;
   std::deque<task_promise<nothing>> waiting_reads_;
   std::map<cid, epoch> salvaged_; ///< when the last attempt began

@@ -1,5 +1,6 @@
 #include "actors/store/local_store/salvage.hpp"
 
+#include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/same_cid.hpp"
@@ -8,6 +9,7 @@
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
+#include "actors/model/pieces/split_contents.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/pieces/leaving_contents.hpp"
 
@@ -39,8 +41,8 @@ result<bool> can_join_twin(const records::reader& state, const content& c) {
   return found;
 }
 
-/// Whether the content can be packed again now that this piece gives it no copies. One that spans several pieces leaves
-/// them all, because the others alone do not restore it. A lost content with terms of its own is left to its job.
+/// Whether the content can be packed again now that this piece gives it no copies. A lost content with terms of its own
+/// is left to its job.
 result<bool> can_leave(const records::reader& state, const content& c, const placement& at) {
   WEIR_TRY(auto managed, datasets::managed_content(state, c.id));
   if ((at.parts != 1 && c.terms.own) || at.part == old_part || managed || c.unverified)
@@ -54,10 +56,43 @@ result<bool> can_leave(const records::reader& state, const content& c, const pla
   return old && c.state <= content_state::degraded;
 }
 
+result<bool> can_move_part(const records::reader& state, const content& c, const placement& at) {
+  WEIR_TRY(const bool has_no_source, repair::has_no_source(state, at.piece));
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  if (!has_no_source || c.state == content_state::failed || (places.old && !has_old_place(places, at)))
+    return false;
+  return can_leave(state, c, at);
+}
+
+/// Whether a part of an offloaded content is not on the disk, so that no room would let it leave whole.
+result<bool> lacks_other_part(piece_shelf& shelf, const records::reader& state, const content& c, const placement& at) {
+  if (c.local || at.parts == 1 || shelf.ledger().holds_anything(c.id))
+    return false;
+  WEIR_TRY(const auto places, places_of(state, c.id));
+  WEIR_TRY(const bool is_here, has_every_part(places, [&shelf](const cid& id) { return shelf.has_file(id); }));
+  return !is_here;
+}
+
 } // namespace
 
+result<part_move_order> plan_part_salvage(const domain& d, const cid& piece_id) {
+  const auto state = d.look();
+  part_move_order order{piece_id, {}, can_move_part, true};
+  WEIR_TRY(const auto p, state->get<piece>(piece_id));
+  WEIR_TRY(const auto split, find_split_contents(*state, d.archive.get(), p.value));
+  for (const auto& id : split) {
+    WEIR_TRY(const auto c, state->get<content>(id));
+    WEIR_TRY(const auto places, places_of(*state, id));
+    WEIR_TRY(const bool can,
+             can_move_part(*state, c.value, *std::ranges::find(places.parts, piece_id, &placement::piece)));
+    if (can)
+      order.contents.insert(id);
+  }
+  return order;
+}
+
 result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reader& state, const cid& piece,
-                                        const std::function<status()>& go_on) {
+                                        const std::function<status()>& go_on, const std::set<content_id>& damaged) {
   std::set<content_id> whole;
   std::optional<error> no_room;
   WEIR_TRY(auto keys, state.keys<records::piece_contents>(piece));
@@ -67,7 +102,8 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
     WEIR_TRY(bool can, c ? can_leave(state, c->value, at.value) : result<bool>{false});
     if (!can || whole.contains(id))
       continue;
-    const auto is_whole = hold_blocks(shelf, c->value, go_on);
+    WEIR_TRY(const bool lacks_part, lacks_other_part(shelf, state, c->value, at.value));
+    const auto is_whole = lacks_part || damaged.contains(id) ? false : hold_blocks(shelf, c->value, go_on);
     if (!is_whole && is_whole.error().code != errc::disk_full && is_whole.error().code != errc::overloaded)
       return is_whole.error();
     if (!is_whole) // it stays for a later try, and the contents that have their room leave now

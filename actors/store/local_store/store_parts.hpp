@@ -1,5 +1,6 @@
 #pragma once
 // What the parts of the service `local_store` share. They all run on its actor, and do blocking work in the pool.
+#include "actors/model/pieces/options.hpp"
 #include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/commit_steps.hpp"
 #include "actors/support/service/service.hpp"
@@ -13,6 +14,7 @@ struct store_parts {
   std::shared_ptr<piece_shelf> shelf;
   car_supplier_actor car_supplier; ///< null in a node without data sets
   fetcher_actor fetcher;           ///< null in a node without a network
+  piece_options pieces{};          ///< for the salvage
 
   const domain& env() const { return owner.env(); }
   snapshot newest() const { return owner.newest(); }

@@ -52,7 +52,7 @@ std::uint64_t attachment_room(std::uint64_t plain_size, std::uint64_t padded_siz
 result<std::optional<supplied_part>> catalog_part_for(const archive_context& archive, encrypted_pack_order& order,
                                                       std::uint64_t plain_size, const piece_limits& limits,
                                                       disk_account& disk) {
-  if (!archive.catalog)
+  if (!archive.catalog || !order.may_carry_catalog)
     return std::optional<supplied_part>{};
   WEIR_TRY(const auto padded_size, encrypted::planned_size(plain_size, limits));
   // The part is on the disk twice: in a temporary file and in the piece. A piece of other data can do without it.

@@ -25,6 +25,7 @@ struct encrypted_pack_order {
   /// If set, the pack is compressed unless that saves too little. `car` is then produced again. It is called after
   /// `more_names`.
   std::function<encrypted::frame_layout()> compression{};
+  bool may_carry_catalog = true;
 };
 
 struct encrypted_pack {

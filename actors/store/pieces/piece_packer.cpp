@@ -68,6 +68,14 @@ std::uint64_t payload_size_of(const planned_piece& plan) {
   return size;
 }
 
+void set_roots(planned_segment& car, const std::map<content_id, cid>& roots) {
+  car.car_size -= car_header(header_roots(car)).size();
+  for (auto& part : car.contents)
+    if (const auto found = roots.find(part.content); found != roots.end())
+      part.root = found->second;
+  car.car_size += car_header(header_roots(car)).size();
+}
+
 /// A block is not here, or not what it was.
 bool is_lack(const error& e) {
   return e.code == errc::not_found || e.code == errc::corrupt;
@@ -250,7 +258,25 @@ result<std::vector<content_blocks>> piece_packer::list_all(job& work) {
   return contents;
 }
 
+/// The planner takes contents with one root for twins, and plans the blocks of the first for all of them.
+result<std::vector<content_blocks>> piece_packer::list_moved(job& work) const {
+  const auto largest = std::ranges::max(moved_->blocks, {}, &planned_block::size).size;
+  std::vector<content_blocks> contents;
+  for (const auto& c : work.order.contents) {
+    // The lister needs only the root, the largest size, and that there may be several parts.
+    content_blocks planned{c.id, moved_->blocks[0].id, {{c.cid, largest}, {c.cid, largest}}, c.owner};
+    WEIR_TRY(const auto names, find_names(*work.state, {&c.id, 1}));
+    WEIR_CHECK(work.add(planned, c, names[0], false));
+    planned.names += (moved_->kept.at(c.id).size() + 1) * listed_piece_size; // one more for its root in the header
+    planned.blocks = contents.empty() ? moved_->blocks : std::vector<planned_block>{};
+    contents.push_back(std::move(planned));
+  }
+  return contents;
+}
+
 result<reused_parts> piece_packer::omit_reused(std::vector<content_blocks>& contents, const job& work) const {
+  if (moved_ != nullptr)
+    return moved_->kept;
   if (previous_ == nullptr || !work.names)
     return reused_parts{};
   return omit_reused_leaves(contents, *previous_, work.options);
@@ -341,6 +367,7 @@ status piece_packer::pack_encrypted(planned_piece plan, job& work) {
                          const auto& part = car.contents[i];
                          return placement{part.content, part.part, part.parts, {}, 0, 0, car.car_size, part.root};
                        }};
+  wanted.may_carry_catalog = moved_ == nullptr; // a part's header cannot say where the other parts are
   carried_names carried;
   wanted.more_names = [&work, &car, &carried](std::uint64_t room) {
     carried = work.names->carry(car, room);
@@ -372,6 +399,14 @@ status piece_packer::pack_encrypted(planned_piece plan, job& work) {
   return {};
 }
 
+result<built_pieces> piece_packer::pack_parts(const build_pieces& order, const moved_parts& moved,
+                                              const piece_options& options) {
+  moved_ = &moved;
+  auto built = pack(order, options);
+  moved_ = nullptr;
+  return built;
+}
+
 result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_options& options) {
   const bool encrypt = std::ranges::any_of(order.contents, needs_encryption);
   if (encrypt && !std::ranges::all_of(order.contents, needs_encryption))
@@ -387,7 +422,7 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
   }
   work.state = encrypt ? work.names->state() : domain_.look();
   work.end_phase();
-  WEIR_TRY(auto contents, list_all(work));
+  WEIR_TRY(auto contents, moved_ != nullptr ? list_moved(work) : list_all(work));
   WEIR_TRY(auto reused, omit_reused(contents, work));
   work.end_phase();
   work.out.refused = encrypt ? too_large_to_encrypt(contents, options) : too_large_of(contents, options);
@@ -398,6 +433,8 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
     WEIR_TRY(auto plan, work.plan(std::move(together)));
     std::ranges::move(plan, std::back_inserter(plans));
   }
+  if (moved_ != nullptr && plans.size() == 1)
+    set_roots(plans[0][0], moved_->roots);
   if (!reused.empty()) {
     number_reused_parts(plans, reused);
     work.names->set_reused(reused);
@@ -415,7 +452,7 @@ result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_o
   for (auto& p : plans) {
     written += payload_size_of(p);
     if (const auto packed = encrypt ? pack_encrypted(std::move(p), work) : pack_piece(std::move(p), work); !packed)
-      return blame(work, packed.error());
+      return moved_ != nullptr ? packed.error() : blame(work, packed.error());
     room->set_written(written);
   }
   WEIR_CHECK(work.add_reused(reused));

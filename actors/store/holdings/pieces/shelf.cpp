@@ -128,7 +128,7 @@ void piece_shelf::remove_unfinished(const records::reader& state) const {
     if (name.starts_with(building) && name.ends_with(unnamed)) {
       bucket_id id{name.substr(building.size(), name.find('.') - building.size())};
       auto b = state.find<bucket>(id);
-      return b && (!*b || (*b)->value.state == bucket_state::complete);
+      return b && (*b ? (*b)->value.state == bucket_state::complete : moves().empty()); // moved parts have no bucket
     }
     const auto end = std::min(name.find('.'), name.size());
     const auto id = cid::parse(name.substr(0, end));
