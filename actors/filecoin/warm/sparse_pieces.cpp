@@ -117,25 +117,20 @@ result<std::uint64_t> settled_rented_size(const records::reader& state, const pi
   return size;
 }
 
-/// The least that the split contents need of the piece: what their other pieces cannot hold.
-result<std::uint64_t> min_part_size(const records::reader& state, const cid& piece_id,
-                                    const std::set<content_id>& split) {
-  std::uint64_t size = 0;
-  for (const auto& id : split) {
-    WEIR_TRY(const auto c, state.get<content>(id));
-    WEIR_TRY(const auto places, places_of(state, id));
-    auto rest = c.value.dag_size;
-    for (const auto& at : places.parts)
-      rest -= at.piece == piece_id ? 0 : std::min(rest, at.length);
-    size = std::max(size, rest);
-  }
-  return size;
+/// The least that a content needs of the piece: what its other pieces cannot hold.
+result<std::uint64_t> min_part_size(const records::reader& state, const cid& piece_id, const content_id& id) {
+  WEIR_TRY(const auto c, state.get<content>(id));
+  WEIR_TRY(const auto places, places_of(state, id));
+  auto rest = c.value.dag_size;
+  for (const auto& at : places.parts)
+    rest -= at.piece == piece_id ? 0 : std::min(rest, at.length);
+  return rest;
 }
 
 /// Adds the bytes of the split contents to the live ones. Returns false if the piece is not known to be sparse.
 result<bool> add_part_size(const domain& env, const records::reader& state, const piece& p, std::uint64_t size,
                            sparse_piece& sparse, piece_review& review) {
-  WEIR_TRY(const auto min_size, min_part_size(state, p.cid, sparse.split));
+  WEIR_TRY(const auto min_size, min_part_size(state, p.cid, *sparse.split.begin()));
   if (2 * (sparse.live + compressed_share(p, min_size)) >= size)
     return false;
   WEIR_TRY(const auto measured, find_part_size(env, p.cid, sparse.split));

@@ -36,6 +36,10 @@ result<bool> has_room_to_borrow(const domain& env) {
     if (c && c->value.local)
       size += std::max(c->value.dag_size, min_size_on_disk);
   }
+  WEIR_CHECK(state->each<piece>([&](const stored<piece>& p) { // a piece of moved parts has no bucket
+    if (p.value.local && p.value.state == weir::piece_state::built && !state->get<bucket>(p.value.bucket))
+      size += p.value.file_size();
+  }));
   return size < max_borrowed_bytes;
 }
 

@@ -189,7 +189,7 @@ task<std::size_t> piece_verifier::salvage_parts(cid id, std::set<content_id>& ex
   if (d.cluster && !d.cluster->leading)
     co_return std::size_t{0};
   WEIR_AWAIT(const auto order,
-             parts_.run([id](const domain& env, piece_shelf&) { return plan_part_salvage(env, id); }));
+             parts_.run([id](const domain& env, piece_shelf& shelf) { return plan_part_salvage(env, shelf, id); }));
   examined = order.contents;
   if (examined.empty())
     co_return std::size_t{0};

@@ -75,11 +75,12 @@ result<bool> lacks_other_part(piece_shelf& shelf, const records::reader& state, 
 
 } // namespace
 
-result<part_move_order> plan_part_salvage(const domain& d, const cid& piece_id) {
+result<part_move_order> plan_part_salvage(const domain& d, const piece_shelf& shelf, const cid& piece_id) {
   const auto state = d.look();
   part_move_order order{piece_id, {}, can_move_part, true};
   WEIR_TRY(const auto p, state->get<piece>(piece_id));
   WEIR_TRY(const auto split, find_split_contents(*state, d.archive.get(), p.value));
+  bool may_have_blocks = shelf.has_file(piece_id);
   for (const auto& id : split) {
     WEIR_TRY(const auto c, state->get<content>(id));
     WEIR_TRY(const auto places, places_of(*state, id));
@@ -87,7 +88,10 @@ result<part_move_order> plan_part_salvage(const domain& d, const cid& piece_id) 
              can_move_part(*state, c.value, *std::ranges::find(places.parts, piece_id, &placement::piece)));
     if (can)
       order.contents.insert(id);
+    may_have_blocks = may_have_blocks || (can && (c.value.local || places.old));
   }
+  if (!may_have_blocks) // finding that out would read from providers every day
+    order.contents.clear();
   return order;
 }
 

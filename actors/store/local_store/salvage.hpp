@@ -12,7 +12,7 @@
 namespace weir {
 
 /// The split contents that can leave the piece with only their part in it.
-result<part_move_order> plan_part_salvage(const domain& d, const cid& piece_id);
+result<part_move_order> plan_part_salvage(const domain& d, const piece_shelf& shelf, const cid& piece_id);
 
 /// References the blocks of the piece's intact contents, as far as the disk has room, and returns those contents. A
 /// lack of room is an error only if no content can leave. `damaged` were found to lack a block on this node.
