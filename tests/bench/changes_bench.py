@@ -7,6 +7,7 @@ changed_data.py has the kinds of data.
 rent: the rented bytes after two years of a changing file, against an exact prune. See changes_rent.py.
 outage: the bytes for one changed page of a file of 24 MiB, during one provider's outage.
 rotation: the bytes for a log of 30 MB that grows by 1 MB and is rotated, beside restic. See changes_trouble.py for both.
+expiry: the rented bytes after deleted files have expired, against the same without data reduction. The median of three.
 cpu: the CPU time for photos until they are offloaded, against the program that --baseline names. It needs an idle machine.
 memory: the node's peak memory for a large file and its changed version. It needs six times the file's size on the disk.
 
@@ -74,6 +75,15 @@ def rotation(options: argparse.Namespace) -> Iterator[Row]:
            "missed": ours > MAX_ROTATION_RATIO * theirs}
 
 
+def expiry(_options: argparse.Namespace) -> Iterator[Row]:
+    def rented(seed: int, reduction: str) -> float:
+        with scratch() as folder:
+            return changes_rent.after_expiry(folder, seed, reduction)
+    ours, plain = sorted(((rented(seed, "on"), rented(seed, "off")) for seed in range(3)), key=lambda pair: pair[0] / pair[1])[1]
+    yield {"row": "rent after deleted files have expired", "MB": ours / 1e6, "without reduction, MB": plain / 1e6, "ratio": ours / plain,
+           "missed": ours > 1.5 * plain}
+
+
 def cpu(options: argparse.Namespace) -> Iterator[Row]:
     """The harness knows one program, so each run is a process of its own. The programs take turns."""
     def seconds_of(program: object) -> float:
@@ -92,7 +102,7 @@ def memory(options: argparse.Namespace) -> Iterator[Row]:
     yield {"row": f"peak memory for a file of {options.file} MiB", **found, "missed": found["changed, MiB"] > MAX_MEMORY_MIB}
 
 
-ROWS = {"nights": nights, "rent": rent, "outage": outage, "rotation": rotation, "cpu": cpu, "memory": memory}
+ROWS = {"nights": nights, "rent": rent, "outage": outage, "rotation": rotation, "expiry": expiry, "cpu": cpu, "memory": memory}
 
 
 def parse_options() -> argparse.Namespace:

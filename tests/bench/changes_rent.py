@@ -1,17 +1,20 @@
-"""The row of `./dev bench changes` on the rent after two years of one file that is overwritten in places.
+"""The rows of `./dev bench changes` on the rent: after deleted files have expired, and after two years of one changing file.
 
-The file and the pieces have a 256th of 8 GiB and of 1 GiB. Leaves, names and the catalog keep their sizes. Only the chain's clock moves,
-so the versions are removed from here, by the default rule of `weir backup`. The exact prune is one CAR with the distinct blocks of the
-versions that remain.
+For the latter, the file and the pieces have a 256th of 8 GiB and of 1 GiB. Leaves, names and the catalog keep their sizes. Only the
+chain's clock moves, so the versions are removed from here, by the default rule of `weir backup`. The exact prune is one CAR with the
+distinct blocks of the versions that remain.
 """
 import pathlib
 import random
 import shutil
 from collections.abc import Callable
 
-from changes_fixture import COPIES, backup_node, run_restic
+from changes_fixture import COPIES, backup_node, initialized_node, run_restic
 from support.harness import check, weir
+from support.node.jobs import back_up
 from support.values import MIB
+from support.warm.days import public_network
+from support.warm.large_files import NAME, LargeFiles
 from support.warm.site import DAY, rented_bytes
 
 DAYS, MONTH, YEAR = 730, 365 / 12, 365
@@ -20,6 +23,34 @@ SIZE, MAX_PIECE, PAGE = 32 * MIB, "4MiB", 4096
 PATTERNS: dict[str, tuple[int, Callable[[random.Random], int]]] = {
     "scattered": (4, lambda draw: draw.randrange(SIZE - PAGE)),
     "clustered": (8, lambda draw: draw.randrange((SIZE if draw.random() < 0.1 else SIZE // 10) - PAGE))}
+
+
+def after_expiry(folder: pathlib.Path, seed: int, reduction: str) -> float:
+    """The bytes that one copy rents 60 days after the removal of all but the newest version of a file of 9 MiB.
+
+    It had an edit of 100 bytes in the night that stored 40 MiB of other files. The price makes their rent outweigh the fees.
+    """
+    with public_network(folder) as cluster:
+        files = LargeFiles(cluster, initialized_node(cluster).restart(), tibPrice="1000USDFC")
+        weir(files.api, "data-reduction", reduction)
+        files.splice("talk", 0, 0, 9 * MIB, seed)
+        files.night()
+        data = files.splice("talk", MIB, 100, 100, (seed, "edit"))
+        for number in range(8):
+            files.splice(f"video{number}", 0, 0, 5 * MIB, (seed, number))
+        files.night()
+        for path in files.source.glob("video*"):
+            path.unlink()
+        back_up(files.api, files.source, NAME, "--allow-deletions")
+        files.await_safe()
+        for version in files.versions():
+            if not version["latest"]:
+                files.prune(version)
+        for _ in range(60):
+            files.send()
+            files.advance(DAY)
+        check(files.read(files.entry("talk")) == data, "the file differs at the providers")
+        return rented_bytes(files.site) / COPIES
 
 
 def is_kept(written: int, replaced: int, today: int) -> bool:
