@@ -136,6 +136,9 @@ def recover_during_and_after_the_move(folder: pathlib.Path, catalog: bool) -> No
     with shared_piece(folder, catalog=catalog) as (files, old, versions):
         if catalog:  # name lists would bring it back
             files.prune(versions.pop(0)[0])
+        else:  # the part becomes several
+            files.node.arguments += ["--max-piece", "4MiB"]
+            files.restart()
         delete_neighbour(files)
         new = await_move(files, versions[-1][0])
         set_providers(files, silent="on")
