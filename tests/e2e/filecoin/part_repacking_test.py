@@ -221,6 +221,7 @@ def a_local_file_over_a_piece_moves_its_last_part(folder: pathlib.Path) -> None:
         same(last, old)
         before = files.sent()
         delete_neighbour(files)
+        weir(files.api, "warm", "budget", "0.5USDFC")  # less than the rent
         new = await_move(files, image)
         await_release(files, old)
         same(files.pieces_of(image), [new, first])
