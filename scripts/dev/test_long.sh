@@ -2,7 +2,7 @@
 # the ordinary year, the home and institute rehearsals.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
-previous_release=da5495ca
+previous_release=3a313111
 
 build_previous_release() { # prints the program's path
   local folder=$root/build/previous-$previous_release
@@ -42,9 +42,14 @@ long_slow_cases() {
   return $status
 }
 
+# Draws COUNT new seeds, unless WEIR_MODEL_SEEDS=FIRST-LAST names some.
 # Each core gets two processes, because they often wait. Each has three seeds, as model_test.py adds cases for every third.
 run_seeds() { # COUNT PROGRAM
-  seq 1 3 "$1" | awk -v last="$1" '{ print $1 "-" ($1 + 2 < last ? $1 + 2 : last) }' |
+  local drawn=$((SRANDOM % 1000000000 + 1))
+  local seeds=${WEIR_MODEL_SEEDS:-$drawn-$((drawn + $1 - 1))}
+  local first=${seeds%-*} last=${seeds#*-}
+  echo "long: $2 has the seeds $seeds. To replay, run this part with WEIR_MODEL_SEEDS=$seeds."
+  for (( ; first <= last; first += 3)); do echo "$first-$((first + 2 < last ? first + 2 : last))"; done |
     xargs -P "$((2 * $(nproc)))" -I {} env WEIR_MODEL_SEEDS={} python3 "tests/e2e/model/$2"
 }
 
@@ -67,10 +72,9 @@ long_dashboard() { tests/webui/run.sh; }
 long_model() { run_seeds 200 model_test.py; }
 long_model_names() { run_seeds 50 model_names_test.py; }
 long_model_network() { run_seeds 30 model_network_test.py; }
-long_model_runs() { run_seeds 30 model_runs_test.py; }
 long_model_vaults() { run_seeds 30 model_vaults_test.py; }
-long_model_reuse() { run_seeds 30 model_reuse_test.py; }
-long_cluster_model_reuse() { WEIR_MODEL_MEMBERS=3 run_seeds 5 model_reuse_test.py; }
+long_model_home() { WEIR_MODEL_KIND=home run_seeds 60 model_progress_test.py; }
+long_cluster_model_home() { WEIR_MODEL_KIND=home WEIR_MODEL_MEMBERS=3 run_seeds 5 model_progress_test.py; }
 long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recovery/recover_test.py; }
 long_kills() { python3 tests/e2e/model/kill_test.py --all --random 200; }
 long_ffs_kills() { python3 tests/e2e/ffs/ffs_kill_test.py --all --random 200; }
@@ -91,8 +95,8 @@ long_warm_year() { python3 tests/e2e/filecoin/warm_year.py --days "${WEIR_WARM_D
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard model model_names model_network model_runs model_vaults model_reuse recover kills ffs_kills disk_damage cluster_simulation partitions
-    upgrade cluster_model cluster_model_reuse model_years cluster_model_years model_progress cluster_model_progress model_upkeep years warm_year
+  local all=(ffs_steps slow_cases dashboard model model_names model_network model_vaults model_home recover kills ffs_kills disk_damage cluster_simulation partitions
+    upgrade cluster_model cluster_model_home model_years cluster_model_years model_progress cluster_model_progress model_upkeep years warm_year
     ordinary_year home institute gcc)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"

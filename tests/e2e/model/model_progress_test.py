@@ -1,19 +1,21 @@
 #!/usr/bin/env python3
-"""The model of progress, on a site as an operator sets it up. It has two kinds of runs.
+"""The model of progress, on a site as an operator sets it up. It has three kinds of runs.
 
+home_N     The home node: nightly backups with data reduction and stretches, through outages, losses, kills and recoveries
+           (support/model/home.py). It checks runs, versions, the heartbeat, the bytes of a night and the rent after pruning.
 seed_N     The model test of model_years_test.py with faults that never heal. It adds the checks in support/model/progress.py:
            wanted data gets its copies without a command, or the heartbeat stops.
 upkeep_N   New data competes with an offloaded archive for the disk and the money (support/model/upkeep.py). Upkeep alone
            always fits, so nothing may be lost, with or without an alarm.
 
-WEIR_MODEL_KIND=seed|upkeep   only that kind
-WEIR_MODEL_SEEDS=FIRST-LAST   the seeds; by default two
-
-Only for seed_N:
-WEIR_MODEL_YEARS=N            the years of each; by default two
-WEIR_MODEL_MEMBERS=N          the members of a cluster; by default one node alone
-WEIR_MODEL_KEEP_GOING=1       a seed goes on after a violation, and lists one of each kind. Most violations are waits that
-                              time out, so set WEIR_E2E_DEADLINE=20 too.
+WEIR_MODEL_KIND=home|seed|upkeep  only that kind
+WEIR_MODEL_SEEDS=FIRST-LAST       the seeds; by default two
+WEIR_MODEL_MEMBERS=N              the members of a cluster in home_N and seed_N; by default one node alone
+WEIR_MODEL_DAYS=N                 the ordinary days between the troubles of home_N; by default three
+WEIR_MODEL_PROFILE=real           for home_N on a release whose devnet lacks the profile `public`
+WEIR_MODEL_YEARS=N                the years of seed_N; by default two
+WEIR_MODEL_KEEP_GOING=1           home_N goes on after a violation of its costs, and seed_N after any. Most of the latter are
+                                  waits that time out, so set WEIR_E2E_DEADLINE=20 too.
 
 A seed fixes the model's choices, but not the node's, such as its keys. So a replay can take another course.
 """
@@ -23,6 +25,8 @@ from collections.abc import Callable
 
 from support.cluster.records import check_equal_records
 from support.harness import WEIR, Failure, run_tests
+from support.model.home import DAYS, HomeRun
+from support.model.home_setup import HomeSetup, home_in
 from support.model.lasting_faults import LastingFaultsRun
 from support.model.run import seeds
 from support.model.setup import OperatedCluster, Setup
@@ -63,6 +67,20 @@ def upkeep_test_of(seed: int) -> Callable[[pathlib.Path], None]:
     return test
 
 
+def home_test_of(seed: int) -> Callable[[pathlib.Path], None]:
+    def test(folder: pathlib.Path) -> None:
+        setup = HomeSetup.of(seed)
+        try:
+            with home_in(folder, setup) as home:
+                HomeRun(home, seed).run()
+        except (Failure, OSError):
+            print(f"home_{seed} has {setup}. To replay: WEIR_BINARY={WEIR} WEIR_MODEL_SEEDS={seed} WEIR_MODEL_DAYS={DAYS} "
+                  f"WEIR_MODEL_MEMBERS={MEMBERS} python3 {__file__} home_{seed}", flush=True)
+            raise
+    test.__name__ = f"home_{seed}"
+    return test
+
+
 if __name__ == "__main__":
-    tests = [kind(seed) for kind in (test_of, upkeep_test_of) for seed in seeds("1-2")]
+    tests = [kind(seed) for kind in (home_test_of, test_of, upkeep_test_of) for seed in seeds("1-2")]
     run_tests([test for test in tests if test.__name__.startswith(os.environ.get("WEIR_MODEL_KIND", ""))])

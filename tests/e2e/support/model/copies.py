@@ -44,13 +44,22 @@ def commitment_of(piece: str) -> bytes:
 
 
 def raw_blocks(car: bytes) -> Iterator[bytes]:
-    """For the outer CAR of an encrypted piece, where every CID has 36 bytes."""
+    """For the CARs of an encrypted piece, where the CID of every raw block has 36 bytes."""
     at = sum(read_varint(car, 0))
     while at < len(car) and car[at]:
         size, at = read_varint(car, at)
         if car[at + 1:at + 2] == bytes([RAW]):
             yield car[at + 36:at + size]
         at += size
+
+
+def decrypt(content: bytes, identities: pathlib.Path | None) -> bytes:
+    """The plain CAR of an encrypted piece. Any other file stays as it is."""
+    if not identities or AGE_HEADER not in content[:256]:
+        return content
+    done = subprocess.run(["age", "-d", "-i", identities], input=b"".join(raw_blocks(content)), capture_output=True, check=False)
+    check(done.returncode == 0 or b"no identity matched" not in done.stderr, "a piece is encrypted for another key")
+    return done.stdout
 
 
 class Copies:
@@ -73,14 +82,6 @@ class Copies:
             self.cache.clear()
         self.marks[item.name] = (item.data[:64], item.data)
 
-    def decrypt(self, content: bytes) -> bytes:
-        """The plain CAR of an encrypted piece. Any other file stays as it is."""
-        if not self.identities or AGE_HEADER not in content[:256]:
-            return content
-        done = subprocess.run(["age", "-d", "-i", self.identities], input=b"".join(raw_blocks(content)), capture_output=True, check=False)
-        check(done.returncode == 0 or b"no identity matched" not in done.stderr, "a piece is encrypted for another key")
-        return done.stdout
-
     def names_in(self, path: pathlib.Path) -> frozenset[str]:
         """The tracked files whose intact bytes are in this file."""
         with contextlib.suppress(FileNotFoundError):
@@ -88,7 +89,7 @@ class Copies:
             bad = self.bad_sectors.get((status.st_dev, status.st_ino))
             key = (path, status.st_mtime_ns, bad)
             if key not in self.cache:
-                content = self.decrypt(path.read_bytes())
+                content = decrypt(path.read_bytes(), self.identities)
                 if bad is not None:
                     content = content[:bad] + bytes(PAGE) + content[bad + PAGE:]
                 self.cache[key] = frozenset(name for name, (head, data) in self.marks.items() if head in content and data in content)

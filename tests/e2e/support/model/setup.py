@@ -16,6 +16,7 @@ from support.model.owner import STORAGES
 from support.model.years import MEMBERS
 from support.node.faults import small_disk
 from support.servers.push_monitor import Monitor
+from support.values import Json
 
 MEMBER_RESERVE_MIB = 16 if MEMBERS > 1 else 0  # a member takes no copy into it
 DISK_MIB, KEEP_FREE_MIB = 8 + MEMBER_RESERVE_MIB, 3
@@ -36,16 +37,26 @@ class Setup:
         return Setup(source.sample(storages, len(storages)), source.random() < 0.6, source.choice((0.3, 0.6, 2, 2)))
 
 
+def run_init(folder: pathlib.Path, data: pathlib.Path, *options: str) -> tuple[Json, Json]:
+    """Runs `weir init` with its configuration in `folder`. Returns its answer, and the settings that all nodes can share."""
+    done = subprocess.run([WEIR, "init", "--data", data, "--json", *options], env={**os.environ, "XDG_CONFIG_HOME": str(folder)},
+                          stdin=subprocess.DEVNULL, capture_output=True, timeout=DEADLINE, check=False)
+    check(done.returncode == 0, f"weir init failed: {done.stderr!r}")
+    made = json.loads(done.stdout)
+    settings = tomllib.loads(pathlib.Path(made["config"]).read_text())
+    return made, {name: value for name, value in settings.items() if name not in ("data", "chain")}
+
+
+def as_options(settings: Json) -> list[str]:
+    return [word for name, value in settings.items() if value is not False
+            for word in ([f"--{name}"] if value is True else [f"--{name}", str(value)])]
+
+
 def settings_of_init(folder: pathlib.Path, chain: str, *options: str) -> list[str]:
     """What `weir init` writes, as options, because all members need the settings and each has a data folder of its own."""
-    command = [WEIR, "init", "--network", chain, "--budget", "none", "--data", folder / "data", "--json", *options]
-    done = subprocess.run(command, env={**os.environ, "XDG_CONFIG_HOME": str(folder)}, stdin=subprocess.DEVNULL, capture_output=True,
-                          timeout=DEADLINE, check=False)
-    check(done.returncode == 0, f"weir init failed: {done.stderr!r}")
-    settings = tomllib.loads(pathlib.Path(json.loads(done.stdout)["config"]).read_text())
+    _, settings = run_init(folder, folder / "data", "--network", chain, "--budget", "none", *options)
     shutil.rmtree(folder)
-    return [word for name, value in settings.items() if name not in ("data", "chain") and value is not False
-            for word in ([f"--{name}"] if value is True else [f"--{name}", str(value)])]
+    return as_options(settings)
 
 
 class InitializedCluster(PublicCluster):

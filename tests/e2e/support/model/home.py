@@ -1,0 +1,431 @@
+"""The model of the home node: nights of `weir backup`, with one of each kind of trouble between them."""
+import contextlib
+import http.client
+import os
+import pathlib
+import random
+import shutil
+import urllib.error
+import urllib.parse
+from collections.abc import Callable
+
+from support.harness import Failure, check, weir
+from support.model.copies import commitment_of
+from support.model.home_costs import Costs
+from support.model.home_promises import NAME, Night, Promises, rule
+from support.model.home_setup import OVERSIZED, Crashed, Home
+from support.model.home_source import LARGE, Source, Tree, tree_of
+from support.model.lasting_ways import COPIES
+from support.model.owner import KEEPS_GOING
+from support.model.progress import DETECTION_TIME
+from support.model.timeline import DAY, HOUR
+from support.polling import eventually
+from support.values import MIB, Json
+
+DAYS = int(os.environ.get("WEIR_MODEL_DAYS", "3"))
+SAFE_TIME = 4 * DAY
+RUN_TIME = 20 * DAY  # a file in stretches waits for room several times
+REPAIR_TIME = 21 * DAY  # a copy is replaced when it has failed for a week
+REPACKING_TIME = 45 * DAY  # the stretches of a run that was lost expire after 30
+# At this price the rent of a MiB soon outweighs the fees of repacking, as that of many GiB does at the real one.
+HIGH_PRICE, REAL_PRICE = "1000000USDFC", "2.5USDFC"
+PACKING_POINTS = ("piece.before_record", "bucket.complete", "piece.after_record")
+STRETCH_POINTS = ("stretch.before_commit", "stretch.after_commit", "stretch.before_file", "stretch.after_file")
+
+
+class HomeRun:
+    """The user types `weir backup` and `weir status`, and no command that repairs anything. The machine is off between two nights."""
+
+    def __init__(self, home: Home, seed: int) -> None:
+        self.home, self.random = home, random.Random(seed)
+        self.dice = random.Random(f"dice {seed}")  # for choices that depend on the node, so that they do not shift the others
+        self.source = Source(home.cluster.folder / "source", random.Random(f"source {seed}"))
+        self.costs = Costs(home)
+        self.promises = Promises(home, self.costs)
+        self.nights = self.promises.nights
+        self.earlier_runs = 0  # of the job, before the run that was last requested
+        self.trouble = ""  # of providers; while there is one, the deadline for a safe run does not apply
+        self.calm_since = 0
+        self.history: list[str] = []
+        self.violations: list[str] = []
+
+    def log(self, text: str) -> None:
+        self.history.append(f"day {(self.home.now - self.home.first_head) / DAY:.2f}: {text}")
+
+    # Nights
+
+    def begin_night(self, *changes: Callable[[], object]) -> None:
+        """Leaves the node stopped."""
+        self.home.stop()
+        self.source.begin_day()
+        for change in changes:
+            change()
+        self.note_night(", ".join(self.source.changes) or "unchanged")
+
+    def note_night(self, text: str) -> None:
+        tree = tree_of(self.source.top)
+        self.costs.allow(self.source.cost(tree, self.nights[-1].tree if self.nights else {}))
+        self.log(f"night {len(self.nights)}: {text}")
+        self.nights.append(Night(tree, self.home.clock_ms(), self.home.now))
+
+    def request_run(self) -> None:
+        """A start also makes up a scheduled run if one is due. Renames can replace most of the few paths."""
+        jobs = self.home.get("/queue/jobs")["items"]
+        self.earlier_runs = next((job["lastRun"]["number"] for job in jobs if job["name"] == NAME and job["lastRun"]), 0)
+        weir(self.home.api, "backup", self.source.top, NAME, "--allow-deletions")
+
+    def await_run(self) -> None:
+        def ended_run() -> Json | None:
+            job = self.home.get(f"/queue/jobs/{NAME}")
+            run = job["lastRun"]
+            is_new = run and run["number"] > self.earlier_runs and run["state"] != "running"
+            check(not is_new or run["state"] == "done", f"the run has failed: {run}")
+            return run if is_new and not job["running"] and job["due"] > run["finished"] + 60_000 else None
+
+        with rule("the run does not end"):
+            self.home.until(ended_run, "its end", RUN_TIME, 4 * HOUR)
+        self.nights[-1].epoch = self.home.now
+        self.promises.note_entries()
+        self.read_status(weir(self.home.api, "status", NAME)[0])
+
+    def night(self, *changes: Callable[[], object]) -> None:
+        self.begin_night(*changes)
+        self.home.start()
+        self.request_run()
+        self.await_run()
+
+    def read_status(self, status: Json | None = None) -> bool:
+        """Returns whether the last night is safe."""
+        self.costs.note_pieces()
+        safe = self.promises.night_of((status or self.home.get(f"/collections/{NAME}"))["runs"].get("safe"))
+        if safe > self.promises.safe:
+            self.promises.safe = safe
+            self.log(f"night {safe} is called safe")
+            if not self.promises.destroyed and self.dice.random() < 0.1:
+                with rule("drill"):
+                    self.log(f"a drill returns night {self.promises.drill()}")
+        overdue = [number for number, night in enumerate(self.nights)
+                   if number > safe and self.home.now > max(night.epoch, self.calm_since) + SAFE_TIME]
+        check(self.trouble or not overdue, f"no progress: the nights {overdue} are not safe after {SAFE_TIME // DAY} days")
+        return safe == len(self.nights) - 1
+
+    def pass_time(self, epochs: int, idle_step: int = 12 * HOUR) -> None:
+        for _ in self.home.passing(epochs, idle_step):
+            self.read_status()
+
+    def await_safe(self) -> None:
+        """No further run helps."""
+        with rule("no progress"):
+            self.home.until(self.read_status, "the last night to be safe", REPAIR_TIME if self.trouble else SAFE_TIME)
+
+    def settle(self) -> set[str]:
+        """Everything becomes safe, and has cost what changed. Returns the CIDs of the safe versions."""
+        self.await_safe()
+        figures, fits = self.costs.close_account()
+        self.log(figures)
+        self.expect(fits, f"bytes of a night{self.trouble and f' with {self.trouble}'}: {figures}")
+        with rule("versions"):
+            safe = self.promises.check_versions(is_calm=not self.trouble)
+        if not self.promises.destroyed:
+            self.promises.check_all_clear()
+        self.trouble, self.calm_since = "", self.home.now
+        return safe
+
+    def expect(self, holds: object, violation: str) -> None:
+        """For the violations that leave the model's state intact."""
+        if not holds:
+            check(KEEPS_GOING, violation)
+            self.log(violation)
+            self.violations.append(violation)
+
+    # The user
+
+    def remove_version(self, version: Json) -> None:
+        query = urllib.parse.urlencode({"path": version["path"], "version": version["version"]}, quote_via=urllib.parse.quote)
+        self.home.api.request("DELETE", f"/api/v1/collections/{NAME}/versions?{query}")
+
+    def prune(self) -> None:
+        for version in self.promises.versions():
+            if not version["latest"] and self.dice.random() < (0.6 if version["size"] > MIB else 0.1):
+                self.remove_version(version)
+
+    def safe_contents(self) -> list[Json]:
+        return list({content["id"]: content for _, content in self.promises.contents() if content["verdict"] == "safe"}.values())
+
+    def offload(self) -> None:
+        for content in self.safe_contents():
+            if content["local"] and self.dice.random() < 0.8:
+                self.home.api.post(f"/api/v1/contents/{content['id']}/offload")
+
+    def tidy(self) -> None:
+        for step in self.random.sample((self.prune, self.offload), self.random.choice((0, 1, 2))):
+            self.log(step.__name__)
+            step()
+
+    def pick_large_file(self) -> pathlib.Path:
+        """Returns one that can reuse pieces, after everything has become safe."""
+        def candidates() -> list[pathlib.Path]:
+            return [path for path in self.source.large_files() if path.stat().st_size >= LARGE]
+        if not candidates():
+            self.night(lambda: self.source.add_large(LARGE + 100_000))
+        self.settle()
+        return min(candidates(), key=lambda path: path.stat().st_size) if self.random.random() < 0.7 else self.random.choice(candidates())
+
+    def pieces_of(self, path: pathlib.Path) -> list[str]:
+        return self.promises.content_at(path)["pieces"]
+
+    # The events. Each has a night.
+
+    def ordinary_day(self) -> None:
+        end = self.home.now + DAY
+        for _ in range(self.random.choice((1, 1, 1, 2, 3))):
+            self.night(self.source.change)
+            self.pass_time(HOUR)
+        self.tidy()
+        self.pass_time(end - self.home.now)
+        with rule("versions"):
+            self.promises.check_versions(is_calm=True)
+        if self.random.random() < 0.4:
+            self.settle()
+
+    def kill(self) -> None:
+        """Hits the run, the packing or the transfers."""
+        self.begin_night(self.source.change_small_files, self.source.change_large_file)
+        self.home.start()
+        self.request_run()
+        if (delay := self.random.choice((None, 0, 2, 10))) is not None:
+            self.await_run()
+            self.pass_time(delay)
+            self.tidy()
+        self.restart_after(f"a kill, {delay} epochs after the run")
+
+    def restart_after(self, fault: str) -> None:
+        self.log(fault)
+        self.costs.may_upload_again = True
+        self.home.stop(kill=True)
+        self.home.start()
+        self.home.await_idle()
+        self.request_run()
+        self.await_run()
+
+    def crash(self) -> None:
+        """A night without new bytes packs nothing, so this one edits the largest file."""
+        path = max(self.source.large_files(), key=lambda path: path.stat().st_size)
+        has_stretches = self.home.setup.has_small_disk and path.stat().st_size >= OVERSIZED
+        point = self.random.choice(PACKING_POINTS + (STRETCH_POINTS if has_stretches else ()))
+        self.begin_night(lambda: self.source.edit_page(path))
+        try:
+            self.home.start(WEIR_CRASH_AT=point)
+            self.request_run()
+            self.home.until(lambda: False, f"the crash at {point}", SAFE_TIME, 4 * HOUR)
+        except (Crashed, Failure, OSError, http.client.HTTPException):  # a request can fail before the process has ended
+            with contextlib.suppress(Crashed):
+                eventually(self.home.check_running, f"the crash at {point}")
+        self.restart_after(f"a crash at {point}")
+
+    def outage(self) -> None:
+        """A holder of a large file neither answers nor proves, and a page changes. The holder returns, or is gone for good."""
+        path = self.pick_large_file()
+        self.tidy()
+        provider = self.dice.choice(sorted(self.costs.rented()[commitment_of(self.pieces_of(path)[-1])])).parts[-3]
+        self.trouble = "an outage of one provider"
+        self.log(f"{provider} is down")
+        self.home.network.warm.set(provider, offline="on", silent="on")
+        with rule("safe against the truth"):
+            self.home.until(lambda: self.home.get(f"/collections/{NAME}")["verdict"] != "safe", "another verdict", SAFE_TIME)
+        self.night(lambda: self.source.edit_page(path))
+        self.pass_time(DAY)
+        self.promises.check_all_clear()
+        if self.random.random() < 0.7:
+            self.log(f"{provider} is back")
+            self.home.network.warm.set(provider, offline="off", silent="off")
+        else:
+            self.costs.may_upload_again = True
+        self.settle()
+
+    def silent_loss(self) -> None:
+        """One or both providers of a piece go on proving it, and return other bytes. In half of the losses, a file in it changes next."""
+        path, promises = self.pick_large_file(), self.promises
+        hits_both, is_edited = self.random.random() < 0.75, self.random.random() < 0.5
+        contents = self.safe_contents()
+        piece = self.dice.choice(self.pieces_of(path) if is_edited else sorted({piece for each in contents for piece in each["pieces"]}))
+        contents = [content for content in contents if piece in content["pieces"]]
+        for content in contents:  # a local file would repair the copies
+            if content["local"]:
+                self.home.api.post(f"/api/v1/contents/{content['id']}/offload")
+        self.pass_time(HOUR)
+        is_lost = hits_both and not self.home.get(f"/pieces/{piece}")["local"]
+        files = self.costs.rented()[commitment_of(piece)][:COPIES if is_lost else 1]
+        self.log(f"{piece} is destroyed at {[file.parts[-3] for file in files]}")
+        for file in files:
+            file.write_bytes(b"\xff" * file.stat().st_size)
+        self.trouble, self.costs.may_upload_again = "a silent loss", True
+        promises.read.clear()
+        if is_lost:
+            promises.destroyed.add(piece)
+            self.costs.allow(sum(content["size"] for content in contents))
+            self.store_again(path if is_edited else None)
+        else:
+            self.await_replacement(piece, files[0], path if is_edited else None)
+        self.settle()
+
+    def await_replacement(self, piece: str, destroyed: pathlib.Path, edited: pathlib.Path | None) -> None:
+        def is_replaced() -> bool:
+            files = self.costs.rented().get(commitment_of(piece), [])
+            return len(files) >= COPIES and (destroyed not in files or destroyed.read_bytes()[:8] != b"\xff" * 8)
+
+        if edited:
+            self.night(lambda: self.source.edit_page(edited))
+        with rule("no progress"):
+            self.home.until(is_replaced, "a new copy", DETECTION_TIME + REPAIR_TIME, DAY)
+
+    def store_again(self, edited: pathlib.Path | None) -> None:
+        """The node notices the loss, and the next run makes the present files safe again."""
+        if edited:
+            self.build_on_loss(edited)
+        self.await_notice()
+        self.night()
+        self.await_safe()
+        if self.dice.random() < 0.5:
+            self.remove_damaged_versions()
+
+    def build_on_loss(self, path: pathlib.Path) -> None:
+        """A version that is made after the loss never becomes safe in the lost piece."""
+        self.costs.allow(path.stat().st_size)
+        self.night(lambda: self.source.edit_page(path))
+        for _ in self.home.passing(3 * DAY):
+            content = self.promises.content_at(path)
+            if content["verdict"] == "safe" and self.promises.is_damaged(content):
+                return self.expect(False, f"safe against the truth: {path.name} has become safe in the lost piece")
+
+    def await_notice(self) -> None:
+        damaged = self.promises.damaged_versions
+        with rule("safe against the truth"):
+            self.home.until(lambda: all(each["verdict"] != "safe" for each in damaged()), "the loss to be noticed", DETECTION_TIME, DAY)
+            self.promises.check_versions(is_calm=False)
+        if damaged():
+            self.promises.check_alarm()
+        with rule("no progress"):
+            self.home.until(lambda: all(each.get("needsSource") for each in damaged() if each["latest"]), "the files to need their source",
+                            REPAIR_TIME, DAY)
+
+    def remove_damaged_versions(self) -> None:
+        """The alarm for lost data would hide every other."""
+        self.log("remove the damaged versions")
+        for version in self.promises.damaged_versions():
+            check(not version["latest"], f"{version} was not stored again")
+            self.remove_version(version)
+        self.promises.check_all_clear()
+
+    def continue_from_recovery(self, safe_versions: set[str]) -> None:
+        """The restored night stays safe, and the later ones are gone for good."""
+        self.log("the node is lost")
+        self.costs.may_upload_again = True
+        self.promises.read.clear()
+        with rule("recovery"):
+            report = self.home.replace_nodes()
+            shutil.rmtree(self.source.top)
+            self.source.top = self.home.cluster.folder / f"source{self.home.generation}"
+            number = self.promises.download(self.home.cluster.members[0], self.source.top, report)
+            self.promises.check_recovered_versions(safe_versions)
+        self.source.begin_day()
+        restored, later = self.nights[number].tree, [night.tree for night in self.nights[number + 1:]]
+        replaced = {path: file for path, file in restored.items() if any(tree.get(path) != file for tree in later)}
+        self.costs.allow(self.source.cost(replaced, {}))  # the files of later nights can be the present ones
+        weir(self.home.api, "resume")
+        self.calm_since = self.home.now
+        self.note_night(f"restored from night {number}")
+        self.request_run()
+        self.await_run()
+        self.remove_unsent_versions(later)
+
+    def remove_unsent_versions(self, later: list[Tree]) -> None:
+        """The catalog can name files of later nights that no provider had yet. Their alarm would hide every other."""
+        for version, content in self.promises.contents():
+            if version["verdict"] == "lost" and not content["pieces"]:
+                is_late = any((file := tree.get(version["path"])) and file.size == version["size"] for tree in later)
+                check(is_late or self.promises.destroyed, f"recovery: {version} is lost")
+                self.remove_version(version)
+
+    def lose_node(self) -> None:
+        """During a run, or at some time after it."""
+        if self.promises.destroyed:
+            self.write_catalog()
+        self.begin_night(self.source.change)
+        self.home.start()
+        self.request_run()
+        if delay := self.random.choice((0, 2, 10, HOUR, 7 * HOUR, DAY)):
+            self.await_run()
+            self.pass_time(delay)
+        self.continue_from_recovery(set())
+
+    def write_catalog(self) -> None:
+        """Only the catalog says that an old version has moved to the pieces of a newer one."""
+        weir(self.home.api, "catalog", "write")
+        self.costs.allow(0)
+        self.pass_time(2 * DAY)
+
+    def lose_safe_node(self) -> None:
+        if self.promises.destroyed:
+            self.write_catalog()
+        self.continue_from_recovery(self.settle())
+
+    def prune_all(self) -> None:
+        """A small edit shares its piece with files that are then deleted. Without old versions, the rent is that of the present files."""
+        path = self.pick_large_file()
+        self.night(lambda: self.source.edit_page(path), self.source.download)
+        self.night(self.source.delete_downloads)
+        self.settle()
+        self.log("remove all old versions")
+        for version in self.promises.versions():
+            if not version["latest"]:
+                self.remove_version(version)
+        files = [path.read_bytes() for path in self.source.top.rglob("*") if path.is_file()]
+        self.home.network.warm.upgrade(tibPrice=HIGH_PRICE)
+        end = self.home.now + REPACKING_TIME
+        while (needless := self.costs.needless_rent(files)) and self.home.now < end:
+            self.pass_time(4 * DAY, DAY)
+            self.home.stop()
+            self.home.start()  # which moves the node's clock
+        self.expect(not needless, f"rent after pruning: {needless}")
+        self.home.network.warm.upgrade(tibPrice=REAL_PRICE)
+        self.pass_time(2 * DAY)
+        self.costs.allow(sum(map(len, files)))  # repacking moves each byte at most once
+        self.settle()
+
+    # The run
+
+    def describe(self) -> str:
+        """The node's view, for the report of a failure."""
+        try:
+            collection, job = self.home.get(f"/collections/{NAME}"), self.home.get(f"/queue/jobs/{NAME}")
+            conditions = [(each["id"], each["severity"], each["problem"]["message"][:300]) for each in self.home.get("/conditions")["items"]]
+            pieces = [(each["cid"][-8:], each["state"], each["payloadSize"], "local" if each["local"] else "offloaded")
+                      for each in self.home.api.everything("/api/v1/pieces") if each["state"] != "retired"]
+            large = [(each["path"], each["latest"], content["verdict"], content["local"], [piece[-8:] for piece in content["pieces"]])
+                     for each, content in self.promises.contents() if each["size"] > 4 * MIB]
+        except (OSError, Failure) as error:
+            return f"the node does not answer: {error}\n{self.home.cluster.others[-1].tail()}"
+        runs = {name: value["number"] if isinstance(value, dict) else value for name, value in collection["runs"].items()}
+        return (f"verdict {collection['verdict']}, runs {runs}\nlast run {job['lastRun']}\nconditions {conditions}\n"
+                f"pieces {pieces}\nlarge versions {large}\nfree disk {shutil.disk_usage(self.home.disk).free}")
+
+    def first_night(self) -> None:
+        sizes = (LARGE + self.random.randrange(MIB), OVERSIZED if self.home.setup.has_small_disk else LARGE + MIB)
+        self.night(*(lambda size=size: self.source.add_large(size) for size in sizes))
+        stretches = self.home.api.everything("/api/v1/contents", state="removed")
+        check(any(each["name"].startswith("Stretch of") for each in stretches) == self.home.setup.has_small_disk, "no stretch was stored")
+        self.settle()
+
+    def run(self) -> None:
+        events = [self.kill, self.crash, self.outage, self.silent_loss, self.lose_node, self.prune_all, *DAYS * [self.ordinary_day]]
+        self.random.shuffle(events)
+        try:
+            for event in (self.first_night, *events, self.lose_safe_node, self.settle):
+                self.log(f"-- {event.__name__}")
+                event()
+            check(not self.violations, "; ".join(self.violations))
+        except (Failure, OSError, KeyError, http.client.HTTPException) as failure:
+            body = failure.read().decode(errors="replace") if isinstance(failure, urllib.error.HTTPError) else ""
+            report = "\n".join([f"{failure} {body}", *self.history, self.describe()])
+            raise Failure(report).with_traceback(failure.__traceback__) from failure
