@@ -212,13 +212,23 @@ struct reader_state {
     });
   }
 
+  /// Has an offloaded CAR that no provider returns generated from its source, which takes too long for this read.
+  error start_restore(const part_read& r, error failure) const {
+    if (r.from == read_from::local || plans.traffic.sources(r.piece).empty())
+      return failure;
+    d.directory->notify(restore_piece{r.piece});
+    failure.message += " The node tries to restore the CAR from the data set's source, so repeat the read later.";
+    return failure;
+  }
+
   /// Once the source has stood in for the providers, it serves the rest of the part.
   task<bytes> fetch_alone(read_ptr r) {
     if (r->failed.empty()) {
       WEIR_AWAIT_RESULT(auto data, read_from_providers(r));
-      if (data || !parts.supplier || !r->only_provider.empty() || r->from == read_from::provider
-          || !has_car_source(*d.look(), r->piece))
+      if (data || !parts.supplier || !r->only_provider.empty() || r->from == read_from::provider)
         co_return data;
+      if (!has_car_source(*d.look(), r->piece))
+        co_return start_restore(*r, data.error());
       for (const auto& source : plans.traffic.sources(r->piece))
         r->failed.insert(source.provider);
     }

@@ -4,7 +4,7 @@ import contextlib
 import http.client
 import os
 import pathlib
-from collections.abc import Callable
+from collections.abc import Callable, Iterator
 
 from support.cluster.fixture import Cluster
 from support.disks.faults import PAGE, build_shim
@@ -14,7 +14,7 @@ from support.polling import eventually
 from support.recovery.archive import archive
 from support.recovery.steps import ARCHIVE_OPTIONS, await_catalog, lose, recover, start_recovered
 from support.values import Json, data_of
-from support.warm.site import DAY, WARM, funded_site, warm_site
+from support.warm.site import DAY, WARM, Site, funded_site, warm_site
 
 
 def has_local_piece(api: Api) -> bool:
@@ -75,7 +75,9 @@ def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> No
         site.until(lambda: site.api.get(f"/api/v1/pieces/{car}")["local"], "the CAR to be fetched back", DAY // 4)
 
 
-def an_offloaded_car_that_no_provider_serves_comes_from_its_source(folder: pathlib.Path) -> None:
+@contextlib.contextmanager
+def unserved_car(folder: pathlib.Path) -> Iterator[tuple[Site, Callable[[], set[str]]]]:
+    """The CAR of the data set `survey` is offloaded, and its providers serve nothing. Also yields a probe for its new providers."""
     write_tree(folder / "data/survey", {"a": data_of("a")})
     with warm_site(folder, "10USDFC", "--reference-root", folder / "data", "--keep-free", "1000TiB") as site:
         def holders() -> set[str]:
@@ -90,23 +92,36 @@ def an_offloaded_car_that_no_provider_serves_comes_from_its_source(folder: pathl
         silent = holders()
         for provider in silent:
             site.net.set(provider, serve="off")
-        site.until(lambda: holders() - silent, "a new copy", DAY // 2)
-        check(site.api.request("GET", "/api/v1/datasets/survey/data/a", raw=True) == data_of("a"), "the file differs")
+        yield site, lambda: holders() - silent
+
+
+def is_survey_readable(api: Api) -> bool:
+    with contextlib.suppress(OSError, http.client.IncompleteRead):
+        return api.request("GET", "/api/v1/datasets/survey/data/a", raw=True) == data_of("a")
+    return False
+
+
+def an_offloaded_car_that_no_provider_serves_comes_from_its_source(folder: pathlib.Path) -> None:
+    with unserved_car(folder) as (site, new_holders):
+        site.until(new_holders, "a new copy", DAY // 2)
+        check(is_survey_readable(site.api), "the file cannot be read")
+
+
+def a_failed_read_brings_an_offloaded_car_back_from_its_source(folder: pathlib.Path) -> None:
+    """The chain stands still, so the week after which the copies are replaced does not pass."""
+    with unserved_car(folder) as (site, _):
+        site.api.post("/api/v1/devnet/clock", {"mode": "still"})
+        eventually(lambda: is_survey_readable(site.api), "the file")
 
 
 def a_read_of_a_damaged_car_leaves_no_failing_service(folder: pathlib.Path) -> None:
     write_tree(folder / "data/survey", {"a": data_of("a")})
     with devnet_node(folder, "--reference-root", folder / "data") as (_, api, _):
-        def is_readable() -> bool:
-            with contextlib.suppress(OSError, http.client.IncompleteRead):
-                return api.request("GET", "/api/v1/datasets/survey/data/a", raw=True) == data_of("a")
-            return False
-
         api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "data/survey"), "dealSize": "256KiB"})
         weir(api, "prep", "status", "survey", "--watch")
         car = folder / "node/pieces" / f"{weir(api, 'prep', 'cars', 'survey')[0]['pieceCid']}.piece"
         car.write_bytes(car.read_bytes().replace(data_of("a")[:64], bytes(64)))
-        eventually(is_readable, "the repair")
+        eventually(lambda: is_survey_readable(api), "the repair")
         reader, = [each for each in api.get("/api/v1/debug/services")["services"] if each["name"] == "dataset_reader"]
         check("its local file is damaged" in reader["lastError"] and reader["failing"] == 0, reader)
 
@@ -226,6 +241,7 @@ if __name__ == "__main__":
         a_damaged_local_piece_is_repaired_before_its_rent_ends,
         an_unpaid_car_without_its_source_is_fetched_back,
         an_offloaded_car_that_no_provider_serves_comes_from_its_source,
+        a_failed_read_brings_an_offloaded_car_back_from_its_source,
         a_read_of_a_damaged_car_leaves_no_failing_service,
         a_bad_sector_during_a_repair_excludes_no_provider,
         a_bad_sector_in_the_only_copy_loses_only_its_own_file,

@@ -132,11 +132,6 @@ class Properties:
         check(data == item.data, f"{item.name} differs")
         return True
 
-    def awaits_regeneration(self, item: LastingItem) -> bool:
-        """An offloaded CAR is read from providers. If none serves it, only its repair turns to the source."""
-        is_stored = item.data_set and not item.data_set.no_store
-        return bool(is_stored and kept_until(item.copies)) and {copy.kind for copy in self.readable(item)} == {"source"}
-
     def check_reading(self, item: LastingItem) -> None:
         """What has a readable copy can be read. What cannot be read is not safe, and what exists nowhere is lost."""
         def is_as_it_should() -> bool:
@@ -201,7 +196,7 @@ class Properties:
                 self.check_verdict(item)
             if item.name in self.items and self.time.has_chain:
                 self.check_notice(item)
-                if item.checked != self.readable(item) and not self.awaits_regeneration(item):
+                if item.checked != self.readable(item):
                     self.check_reading(item)
 
     # Disk and rent return to what the wanted data needs.
