@@ -5,13 +5,14 @@ import json
 import math
 import os
 import pathlib
+import shutil
 import urllib.error
 from collections.abc import Callable
 
 from support.contents.encryption import export_identities
 from support.disks.faults import PAGE, build_shim
-from support.harness import check
-from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, SCANNED, LastingItem, change_collection
+from support.harness import check, write_tree
+from support.model.lasting_ways import COPIES, FFS, LASTING_WAYS, SCANNED, DataSet, LastingItem, change_collection
 from support.model.owner import NothingToDo
 from support.model.progress import PROGRESS_TIME, Progress
 from support.model.properties import NOTICE
@@ -23,6 +24,7 @@ from support.model.years import MARKET_FAULTS, RENEWAL, WARM_FAULTS, YEAR, YEARS
 
 GONE = {"market": {"slash-at": 1, "offline": "on"}, "warm": {"silent": "on", "offline": "on"}}
 MUTE = {"market": [fault for fault, _ in MARKET_FAULTS], "warm": [fault for fault, _ in WARM_FAULTS]}
+NO_ROOM = ("overloaded", "disk-full")
 # An FFS tenant's troubles do not stop the operator's heartbeat, and the other two ways want more copies than there are warm providers.
 OTHER_WAYS = (FFS, WAYS["estuary"], WAYS["pinning"])
 
@@ -51,8 +53,30 @@ class LastingFaultsRun(YearsRun):
 
     def add(self, way: Way, data: bytes = b"", storage: str = "", **fields: object) -> LastingItem:
         if way is SCANNED and self.progress.is_full_of_unpaid_data():
-            raise NothingToDo  # a scan is not refused, but waits for room
+            self.scan_on_full_disk(fields["data_set"].storage)
+            raise NothingToDo  # it has added no file
         return super().add(way, data, storage, **fields)
+
+    def scan_on_full_disk(self, storage: str) -> None:
+        """A scan is not refused, but can wait for room. That needs a condition, and then the alarm. The owner removes it afterwards."""
+        def is_done_or_reported() -> bool:
+            conditions = self.site.api.get("/api/v1/conditions")["items"]
+            found = self.site.api.get(route)
+            return found["state"] == "completed" or all(any(each["problem"]["code"] in NO_ROOM for each in listed)
+                                                        for listed in ([found], conditions))
+
+        data_set = DataSet(f"set-{next(self.names)}", storage, no_store=False)
+        route, folder = f"/api/v1/datasets/{data_set.name}", self.site.folder / "sources" / data_set.name
+        self.note(f"(scans {data_set.name} on a full disk)")
+        write_tree(folder, {"file": self.new_bytes()})
+        self.site.api.post("/api/v1/datasets", {"name": data_set.name, "path": str(folder), "dealSize": "256KiB"})
+        SCANNED.replicate(self.site, data_set)
+        self.properties.expect("no alarm", None, is_done_or_reported, "a condition for the scan that waits")
+        self.progress.waiting_scan = route
+        self.settle()
+        self.progress.waiting_scan = ""
+        self.site.api.request("DELETE", route)
+        shutil.rmtree(folder)
 
     def try_store(self, store: Callable[[], object]) -> bool:
         """Returns False if a small disk has no room."""

@@ -75,6 +75,7 @@ class Progress:
         self.seen: set[object] = set()
         self.known: set[Copy] = set()
         self.bad_rounds: dict[str, list[int]] = collections.defaultdict(list)  # when a piece got copies that were never readable
+        self.waiting_scan = ""  # the route of a data set that was started on a full disk
         self.stuck: set[str] = set()  # the files with a violation, in a run that goes on
 
     # What the model knows
@@ -202,8 +203,9 @@ class Progress:
             return item.is_renewed or not item.data_set
 
         def blocked() -> list[str]:
-            return [item.name for item in self.items.values() if item.way.has_deals and self.obstacle(item)
-                    and (self.is_short(item) or (not self.properties.readable(item) and is_watched(item)))]
+            scans = [self.waiting_scan] if self.waiting_scan and self.site.api.get(self.waiting_scan)["state"] != "completed" else []
+            return scans + [item.name for item in self.items.values() if item.way.has_deals and self.obstacle(item)
+                            and (self.is_short(item) or (not self.properties.readable(item) and is_watched(item)))]
 
         def is_raised() -> bool:
             return not blocked() or not any(heartbeat.is_sent() for heartbeat in self.heartbeats)
