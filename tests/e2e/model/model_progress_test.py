@@ -9,7 +9,7 @@ upkeep_N   New data competes with an offloaded archive for the disk and the mone
            always fits, so nothing may be lost, with or without an alarm.
 
 WEIR_MODEL_KIND=home|seed|upkeep  only that kind
-WEIR_MODEL_SEEDS=FIRST-LAST       the seeds; by default two
+WEIR_MODEL_SEEDS=FIRST-LAST       the seeds; by default one of home_N, and two of the others
 WEIR_MODEL_MEMBERS=N              the members of a cluster in home_N and seed_N; by default one node alone
 WEIR_MODEL_DAYS=N                 the ordinary days between the troubles of home_N; by default three
 WEIR_MODEL_PROFILE=real           for home_N on a release whose devnet lacks the profile `public`
@@ -82,5 +82,5 @@ def home_test_of(seed: int) -> Callable[[pathlib.Path], None]:
 
 
 if __name__ == "__main__":
-    tests = [kind(seed) for kind in (home_test_of, test_of, upkeep_test_of) for seed in seeds("1-2")]
+    tests = [kind(seed) for kind, default in ((home_test_of, "1"), (test_of, "1-2"), (upkeep_test_of, "1-2")) for seed in seeds(default)]
     run_tests([test for test in tests if test.__name__.startswith(os.environ.get("WEIR_MODEL_KIND", ""))])

@@ -46,6 +46,7 @@ class HomeRun:
         self.earlier_runs = 0  # of the job, before the run that was last requested
         self.trouble = ""  # of providers; while there is one, the deadline for a safe run does not apply
         self.calm_since = 0
+        self.pruned = -1  # the newest night that may have lost a version to the user, and then never becomes safe
         self.history: list[str] = []
         self.violations: list[str] = []
 
@@ -105,7 +106,7 @@ class HomeRun:
                 with rule("drill"):
                     self.log(f"a drill returns night {self.promises.drill()}")
         overdue = [number for number, night in enumerate(self.nights)
-                   if number > safe and self.home.now > max(night.epoch, self.calm_since) + SAFE_TIME]
+                   if number > max(self.promises.safe, self.pruned) and self.home.now > max(night.epoch, self.calm_since) + SAFE_TIME]
         check(self.trouble or not overdue, f"no progress: the nights {overdue} are not safe after {SAFE_TIME // DAY} days")
         return safe == len(self.nights) - 1
 
@@ -141,6 +142,7 @@ class HomeRun:
     # The user
 
     def remove_version(self, version: Json) -> None:
+        self.pruned = len(self.nights) - 2
         query = urllib.parse.urlencode({"path": version["path"], "version": version["version"]}, quote_via=urllib.parse.quote)
         self.home.api.request("DELETE", f"/api/v1/collections/{NAME}/versions?{query}")
 
@@ -303,8 +305,7 @@ class HomeRun:
         with rule("safe against the truth"):
             self.home.until(lambda: all(each["verdict"] != "safe" for each in damaged()), "the loss to be noticed", DETECTION_TIME, DAY)
             self.promises.check_versions(is_calm=False)
-        if damaged():
-            self.promises.check_alarm()
+        self.promises.check_alarm()
         with rule("no progress"):
             self.home.until(lambda: all(each.get("needsSource") for each in damaged() if each["latest"]), "the files to need their source",
                             REPAIR_TIME, DAY)
@@ -362,7 +363,6 @@ class HomeRun:
     def write_catalog(self) -> None:
         """Only the catalog says that an old version has moved to the pieces of a newer one."""
         weir(self.home.api, "catalog", "write")
-        self.costs.allow(0)
         self.pass_time(2 * DAY)
 
     def lose_safe_node(self) -> None:
@@ -384,9 +384,7 @@ class HomeRun:
         self.home.network.warm.upgrade(tibPrice=HIGH_PRICE)
         end = self.home.now + REPACKING_TIME
         while (needless := self.costs.needless_rent(files)) and self.home.now < end:
-            self.pass_time(4 * DAY, DAY)
-            self.home.stop()
-            self.home.start()  # which moves the node's clock
+            self.pass_time(3 * DAY, DAY)
         self.expect(not needless, f"rent after pruning: {needless}")
         self.home.network.warm.upgrade(tibPrice=REAL_PRICE)
         self.pass_time(2 * DAY)

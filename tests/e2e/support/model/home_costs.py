@@ -8,7 +8,8 @@ from support.model.home_setup import Home
 from support.model.lasting_ways import COPIES
 from support.values import MIB
 
-RUN_OVERHEAD = 128 << 10  # the name lists, the block offsets and the catalog
+RUN_OVERHEAD = 64 << 10  # the name lists, the block offsets and a part of the catalog
+CATALOG_BASE = 256 << 10
 FRAMING = 1 / 32
 MAX_UNUSED = MIB // 2  # the bytes that a piece may keep rented, however little of it is in use
 ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
@@ -24,7 +25,7 @@ class Costs:
         self.identities = home.cluster.folder / "identities.txt"
         self.identities.write_text(export_identities(home.api))
         self.sizes: dict[bytes, int] = {}  # of each piece that a provider ever had, by its commitment
-        self.allowed = self.stored_before = self.uploaded_before = 0
+        self.allowed, self.stored_before, self.uploaded_before = CATALOG_BASE, 0, 0
         self.may_upload_again = False  # a fault has cut off transfers, or copies are replaced
         self.blocks: dict[bytes, list[bytes]] = {}
 
@@ -57,7 +58,7 @@ class Costs:
         fits = stored <= self.allowed and (self.may_upload_again or uploaded <= COPIES * self.allowed)
         figures = f"{in_mib(stored)} in new pieces and {in_mib(uploaded)} uploaded, for changes of at most {in_mib(self.allowed)}"
         self.stored_before, self.uploaded_before = self.stored_before + stored, self.uploaded_before + uploaded
-        self.allowed, self.may_upload_again = 0, False
+        self.allowed, self.may_upload_again = CATALOG_BASE, False
         return figures, fits
 
     # The rent

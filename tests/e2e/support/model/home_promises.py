@@ -17,6 +17,7 @@ from support.node.faults import run_weir
 from support.values import Json
 
 NAME = "files"
+OLD_PART = 0xffff_ffff
 
 
 @dataclasses.dataclass
@@ -93,7 +94,9 @@ class Promises:
         return self.home.get(f"/contents/{self.home.get(f'/collections/{NAME}/entry?path={path.name}')['content']}")
 
     def is_damaged(self, content: Json) -> bool:
-        return bool(self.destroyed.intersection(content["pieces"]))
+        """A content that is moving also lists the piece that it has left."""
+        return bool(self.destroyed.intersection(content["pieces"])) and any(
+            place["piece"] in self.destroyed and place["part"] != OLD_PART for place in self.home.get(f"/contents/{content['id']}")["placements"])
 
     def damaged_versions(self) -> list[Json]:
         return [version for version, content in self.contents() if self.is_damaged(content)]
@@ -141,4 +144,4 @@ class Promises:
 
     def check_alarm(self) -> None:
         with rule("no alarm"):
-            self.home.until(lambda: not any(self.heartbeats_sent()), "the heartbeat to stop", ALARM_TIME, DAY)
+            self.home.until(lambda: not self.damaged_versions() or not any(self.heartbeats_sent()), "the heartbeat to stop", ALARM_TIME, DAY)

@@ -12,7 +12,7 @@ from typing import Any
 from support.cluster.fixture import Cluster, Member
 from support.harness import CRASHED, DEADLINE, Api, Failure, Skipped, check
 from support.model.setup import as_options, run_init
-from support.model.timeline import HOUR, get_unchecked, is_idle
+from support.model.timeline import DAY, HOUR, get_unchecked, is_idle
 from support.model.years import MEMBERS
 from support.node.faults import small_disk
 from support.polling import eventually
@@ -29,6 +29,7 @@ SCALED = {"keep-free": "6MiB", "min-free": "1MiB"}
 # What the home guide passes to `weir recover`, and what the test needs. The catalog has to bring back the rest.
 AFTER_RECOVERY = ("keep-free", "min-free", "offload-early", "auto-deposit", "private-providers", "max-piece")
 IDLE_STEP = 12 * HOUR
+MAX_CLOCK_LAG = 4 * DAY
 
 
 @dataclasses.dataclass(frozen=True)
@@ -62,7 +63,7 @@ class Home:
         for amount in ("10FIL", "20000USDFC"):
             self.network.warm.fund(made["address"], amount)
         self.network.advance(8 * HOUR)
-        self.first_head = self.network.head
+        self.first_head = self.started_at = self.network.head
         self.add_members()
         self.until(lambda: any(int(account["funds"]) for account in self.network.warm.state()["accounts"]), "the deposit", 3 * HOUR, 10)
         self.network.advance(8 * HOUR)
@@ -114,6 +115,7 @@ class Home:
             check(kill or member.stop() == 0, f"{member.name} did not stop cleanly: {member.tail()}")
 
     def start(self, **environment: str) -> None:
+        self.started_at = self.now
         for member in self.cluster.members:
             member.start(**self.clock(), **environment)
         for member in self.cluster.members:
@@ -137,7 +139,7 @@ class Home:
         while self.cluster.members:
             shutil.rmtree(self.cluster.members.pop().folder)
         self.network.advance(HOUR)
-        self.generation += 1
+        self.generation, self.started_at = self.generation + 1, self.now
         report = self.recover_into(self.disk / f"node{self.generation}")
         self.add_members()
         return report
@@ -159,11 +161,20 @@ class Home:
     def pending_copies(self) -> set[tuple[str, str]]:
         return {(deal["piece"] + deal["provider"], state) for state in ("intended", "proposed") for deal in self.get(f"/deals?state={state}")["items"]}
 
+    def catch_up_clock(self) -> None:
+        """In a long wait, restarts stand for the nightly timer: each makes up a run."""
+        if self.now > self.started_at + MAX_CLOCK_LAG and not any(job["running"] for job in self.get("/queue/jobs")["items"]):
+            self.stop()
+            self.start()
+            self.await_idle()
+
     def passing(self, epochs: int, idle_step: int = IDLE_STEP) -> Iterator[None]:
         """Yields at each idle moment. Providers delete an upload after two hours, so steps are short while copies advance."""
         end, pending, unchanged = self.now + epochs, set(), 0
         while True:
             self.await_idle()
+            if not pending:
+                self.catch_up_clock()
             yield
             if self.now >= end:
                 return
