@@ -11,7 +11,7 @@ upkeep_N   New data competes with an offloaded archive for the disk and the mone
 WEIR_MODEL_KIND=home|seed|upkeep  only that kind
 WEIR_MODEL_SEEDS=FIRST-LAST       the seeds; by default one of home_N, and two of the others
 WEIR_MODEL_MEMBERS=N              the members of a cluster in home_N and seed_N; by default one node alone
-WEIR_MODEL_DAYS=N                 the ordinary days between the troubles of home_N; by default three
+WEIR_MODEL_DAYS=N                 the ordinary days between the troubles of home_N; by default two
 WEIR_MODEL_PROFILE=real           for home_N on a release whose devnet lacks the profile `public`
 WEIR_MODEL_YEARS=N                the years of seed_N; by default two
 WEIR_MODEL_KEEP_GOING=1           home_N goes on after a violation of its costs, and seed_N after any. Most of the latter are

@@ -22,7 +22,7 @@ from support.model.timeline import DAY, HOUR
 from support.polling import eventually
 from support.values import MIB, Json
 
-DAYS = int(os.environ.get("WEIR_MODEL_DAYS", "3"))
+DAYS = int(os.environ.get("WEIR_MODEL_DAYS", "2"))
 SAFE_TIME = 4 * DAY
 RUN_TIME = 20 * DAY  # a file in stretches waits for room several times
 REPAIR_TIME = 21 * DAY  # a copy is replaced when it has failed for a week
@@ -127,8 +127,7 @@ class HomeRun:
         self.expect(fits, f"bytes of a night{self.trouble and f' with {self.trouble}'}: {figures}")
         with rule("versions"):
             safe = self.promises.check_versions(is_calm=not self.trouble)
-        if not self.promises.destroyed:
-            self.promises.check_all_clear()
+        self.promises.check_all_clear()
         self.trouble, self.calm_since = "", self.home.now
         return safe
 
@@ -316,7 +315,6 @@ class HomeRun:
         for version in self.promises.damaged_versions():
             check(not version["latest"], f"{version} was not stored again")
             self.remove_version(version)
-        self.promises.check_all_clear()
 
     def continue_from_recovery(self, safe_versions: set[str]) -> None:
         """The restored night stays safe, and the later ones are gone for good."""

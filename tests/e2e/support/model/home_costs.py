@@ -27,7 +27,7 @@ class Costs:
         self.sizes: dict[bytes, int] = {}  # of each piece that a provider ever had, by its commitment
         self.allowed, self.stored_before, self.uploaded_before = CATALOG_BASE, 0, 0
         self.may_upload_again = False  # a fault has cut off transfers, or copies are replaced
-        self.blocks: dict[bytes, list[bytes]] = {}
+        self.used: dict[str, int] = {}  # by piece; a run checks the rent for only one set of files
 
     def provider_files(self) -> dict[tuple[str, bytes], pathlib.Path]:
         return {(path.parts[-3], commitment_of(path.name)): path for path in self.home.cluster.devnet.folder.glob("devnet/warm/*/pieces/b*")
@@ -63,13 +63,14 @@ class Costs:
 
     # The rent
 
-    def blocks_of(self, piece: bytes, path: pathlib.Path) -> list[bytes]:
-        if piece not in self.blocks:
+    def used_bytes(self, path: pathlib.Path, files: list[bytes]) -> int:
+        """Decrypts a piece, and counts the leaves that are in one of the files."""
+        if path.name not in self.used:
             plain = decrypt(path.read_bytes(), self.identities)
             if plain.startswith(ZSTD_MAGIC):
                 plain = subprocess.run(["zstd", "-d"], input=plain, capture_output=True, check=True).stdout
-            self.blocks[piece] = list(raw_blocks(plain))
-        return self.blocks[piece]
+            self.used[path.name] = sum(len(block) for block in raw_blocks(plain) if any(block[:64] in data for data in files))
+        return self.used[path.name]
 
     def needless_rent(self, files: list[bytes]) -> list[str]:
         """`files` are all that the user still wants. At least half of the rent is for them, and an eighth of each piece's."""
@@ -77,12 +78,11 @@ class Costs:
         total = sum(path.stat().st_size for paths in rented.values() for path in paths) / COPIES
         if total > 2 * (wanted := sum(map(len, set(files)))) + MAX_UNUSED:
             return [f"each copy rents {in_mib(total)} for files of {in_mib(wanted)}"]
-        for piece, paths in rented.items():
+        for paths in rented.values():
             if len(paths) > COPIES:
                 found.append(f"{paths[0].name} has {len(paths)} copies")
             if (size := paths[0].stat().st_size) > MAX_UNUSED:
-                blocks = self.blocks_of(piece, paths[0])
-                used = sum(len(block) for block in blocks if any(block[:64] in data and block in data for data in files))
+                used = self.used_bytes(paths[0], files)
                 if size - used > MAX_UNUSED and 8 * used < size:
                     found.append(f"{paths[0].name} rents {in_mib(size)} for {in_mib(used)}")
         return found

@@ -139,8 +139,10 @@ class Promises:
         return [self.heartbeats.setdefault(member, Heartbeat(self.home.monitor, member)).is_sent() for member in self.home.cluster.members]
 
     def check_all_clear(self) -> None:
+        """Only a version in a lost piece justifies an alarm."""
         with rule("false alarm"):
-            self.home.until(lambda: all(self.heartbeats_sent()), "the heartbeat", ALL_CLEAR_TIME)
+            self.home.until(lambda: (self.destroyed and self.damaged_versions()) or all(self.heartbeats_sent()), "the heartbeat",
+                            ALL_CLEAR_TIME)
 
     def check_alarm(self) -> None:
         with rule("no alarm"):
