@@ -26,7 +26,7 @@ from collections.abc import Callable
 from support.cluster.records import check_equal_records
 from support.harness import WEIR, Failure, run_tests
 from support.model.home import DAYS, HomeRun
-from support.model.home_setup import HomeSetup, home_in
+from support.model.home_setup import PROFILE, HomeSetup, home_in
 from support.model.lasting_faults import LastingFaultsRun
 from support.model.run import seeds
 from support.model.setup import OperatedCluster, Setup
@@ -75,12 +75,12 @@ def home_test_of(seed: int) -> Callable[[pathlib.Path], None]:
                 HomeRun(home, seed).run()
         except (Failure, OSError):
             print(f"home_{seed} has {setup}. To replay: WEIR_BINARY={WEIR} WEIR_MODEL_SEEDS={seed} WEIR_MODEL_DAYS={DAYS} "
-                  f"WEIR_MODEL_MEMBERS={MEMBERS} python3 {__file__} home_{seed}", flush=True)
+                  f"WEIR_MODEL_MEMBERS={MEMBERS} WEIR_MODEL_PROFILE={PROFILE} python3 {__file__} home_{seed}", flush=True)
             raise
     test.__name__ = f"home_{seed}"
     return test
 
 
 if __name__ == "__main__":
-    tests = [kind(seed) for kind, default in ((home_test_of, "1"), (test_of, "1-2"), (upkeep_test_of, "1-2")) for seed in seeds(default)]
+    tests = [kind(seed) for kind, default in ((home_test_of, "14"), (test_of, "1-2"), (upkeep_test_of, "1-2")) for seed in seeds(default)]
     run_tests([test for test in tests if test.__name__.startswith(os.environ.get("WEIR_MODEL_KIND", ""))])

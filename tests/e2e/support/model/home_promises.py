@@ -1,6 +1,7 @@
 """What the home node has promised, and the checks that it keeps its word: about runs, about versions, and with its heartbeat."""
 import contextlib
 import dataclasses
+import math
 import pathlib
 import shutil
 from collections.abc import Iterator
@@ -40,7 +41,7 @@ class Promises:
     def __init__(self, home: Home, costs: Costs) -> None:
         self.home, self.costs = home, costs
         self.nights: list[Night] = []
-        self.safe = -1  # the newest night that was called safe
+        self.safe: float = -1  # the newest night that was called safe
         self.files: dict[str, File] = {}  # of each content that a run has stored, by its CID
         self.destroyed: set[str] = set()  # the pieces that no provider returns
         self.read: set[tuple[str, ...]] = set()  # the contents that were read, each with its pieces at that time
@@ -48,8 +49,18 @@ class Promises:
 
     # Runs
 
-    def night_of(self, run: Json | None) -> int:
-        return max((number for number, night in enumerate(self.nights) if run and night.since_ms <= run["started"]), default=-1)
+    def night_of(self, run: Json | None) -> float:
+        """A run can leave a file in stretches to the next. It then counts as half a night earlier."""
+        number = max((number for number, night in enumerate(self.nights) if run and night.since_ms <= run["started"]), default=-1)
+        return number - 0.5 if run and run["failed"] else number
+
+    def is_result_of(self, run: Json, tree: Tree) -> bool:
+        """A large file that the run names as left out is missing, or has the bytes of an earlier night."""
+        number, left_out = math.ceil(self.night_of(run)), {failure["path"] for failure in run["failures"]}
+        expected = self.nights[number].tree
+        return all(path in left_out and path.startswith("large") and
+                   (path not in tree or any(night.tree.get(path) == tree[path] for night in self.nights[:number]))
+                   for path in tree.keys() | expected.keys() if tree.get(path, "") != expected.get(path, ""))
 
     def note_entries(self) -> None:
         """After a run, the collection has the night's files."""
@@ -58,17 +69,19 @@ class Promises:
             check(not file or (path in entries and self.files.setdefault(entries[path]["cid"], file) == file),
                   f"{path} is missing or has an old version")
 
-    def download(self, node: Member, target: pathlib.Path, report: Json) -> int:
+    def download(self, node: Member, target: pathlib.Path, report: Json) -> float:
         """A recovery returns one run, at least as new as the one that was last called safe. Returns its night."""
         done = run_weir("get", f"{NAME}@whole", "-o", target, "--api", node.api.base)
         back = tree_of(target)
         matches = [number for number, night in enumerate(self.nights) if night.tree == back]
-        check(done.returncode == 0 and matches and matches[-1] >= self.safe,
+        matches += [self.night_of(run) for run in node.api.everything(f"/api/v1/collections/{NAME}/runs")
+                    if run["failed"] and self.is_result_of(run, back)]
+        check(done.returncode == 0 and matches and max(matches) >= self.safe,
               f"night {self.safe} was called safe, and the recovery equals the nights {matches}: "
-              f"{differences(back, self.nights[self.safe].tree)[:10]}\n{done.stderr}{report}")
-        return matches[-1]
+              f"{differences(back, self.nights[math.ceil(self.safe)].tree)[:10]}\n{done.stderr}{report}")
+        return max(matches)
 
-    def drill(self) -> int:
+    def drill(self) -> float:
         """Recovers beside the running node. The second node is never resumed, so it must change nothing at the providers."""
         place, sets = self.home.cluster.folder / "drill", self.home.network.warm.sets()
         report = self.home.recover_into(place)
@@ -95,8 +108,8 @@ class Promises:
 
     def is_damaged(self, content: Json) -> bool:
         """A content that is moving also lists the piece that it has left."""
-        return bool(self.destroyed.intersection(content["pieces"])) and any(
-            place["piece"] in self.destroyed and place["part"] != OLD_PART for place in self.home.get(f"/contents/{content['id']}")["placements"])
+        places = self.home.get(f"/contents/{content['id']}")["placements"] if self.destroyed.intersection(content["pieces"]) else []
+        return any(place["piece"] in self.destroyed and place["part"] != OLD_PART for place in places)
 
     def damaged_versions(self) -> list[Json]:
         return [version for version, content in self.contents() if self.is_damaged(content)]
@@ -146,4 +159,5 @@ class Promises:
 
     def check_alarm(self) -> None:
         with rule("no alarm"):
-            self.home.until(lambda: not self.damaged_versions() or not any(self.heartbeats_sent()), "the heartbeat to stop", ALARM_TIME, DAY)
+            self.home.until(lambda: not self.damaged_versions() or not any(self.heartbeats_sent()), "the heartbeat to stop",
+                            ALARM_TIME, DAY)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from typing import Any
 
 from support.cluster.fixture import Cluster, Member
-from support.harness import CRASHED, DEADLINE, Api, Failure, Skipped, check
+from support.harness import CRASHED, Api, Failure, Skipped, check
 from support.model.setup import as_options, run_init
 from support.model.timeline import DAY, HOUR, get_unchecked, is_idle
 from support.model.years import MEMBERS
@@ -158,8 +158,9 @@ class Home:
         if MEMBERS > 1:
             self.cluster.sync()
 
-    def pending_copies(self) -> set[tuple[str, str]]:
-        return {(deal["piece"] + deal["provider"], state) for state in ("intended", "proposed") for deal in self.get(f"/deals?state={state}")["items"]}
+    def pending_copies(self) -> set[tuple[str, str, str]]:
+        return {(deal["piece"], deal["provider"], state) for state in ("intended", "proposed")
+                for deal in self.get(f"/deals?state={state}")["items"]}
 
     def catch_up_clock(self) -> None:
         """In a long wait, restarts stand for the nightly timer: each makes up a run."""
@@ -188,7 +189,7 @@ class Home:
             if found := probe():
                 return found
         return eventually(lambda: self.network.advance(1) or self.await_idle() or probe(), f"{what}, after {within / HOUR:g} hours",
-                          DEADLINE, interval=0.5, retried=())
+                          interval=0.5, retried=())
 
 
 @contextlib.contextmanager
