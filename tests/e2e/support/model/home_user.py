@@ -167,7 +167,8 @@ class HomeUser:
         """The node's view, for the report of a failure."""
         try:
             collection, job = self.home.get(f"/collections/{NAME}"), self.home.get(f"/queue/jobs/{NAME}")
-            conditions = [(each["id"], each["severity"], each["problem"]["message"][:300]) for each in self.home.get("/conditions")["items"]]
+            conditions = [(each["id"], each["severity"], each["problem"]["message"][:300])
+                          for each in self.home.get("/conditions")["items"]]
             pieces = [(each["cid"][-8:], each["state"], each["payloadSize"], "local" if each["local"] else "offloaded")
                       for each in self.home.api.everything("/api/v1/pieces") if each["state"] != "retired"]
             large = [(each["path"], each["latest"], content["verdict"], content["local"], [piece[-8:] for piece in content["pieces"]])
