@@ -106,7 +106,7 @@ class HomeRun(HomeUser):
         contents = [content for content in contents if piece in content["pieces"]]
         for content in contents:  # a local file would repair the copies
             if content["local"]:
-                self.home.api.post(f"/api/v1/contents/{content['id']}/offload")
+                self.offload_content(content)
         self.pass_time(HOUR)
         is_lost = hits_both and not self.home.get(f"/pieces/{piece}")["local"]
         files = self.costs.rented()[commitment_of(piece)][:COPIES if is_lost else 1]

@@ -2,6 +2,7 @@
 import pathlib
 import random
 import shutil
+import urllib.error
 import urllib.parse
 from collections.abc import Callable
 
@@ -139,10 +140,17 @@ class HomeUser:
     def safe_contents(self) -> list[Json]:
         return list({content["id"]: content for _, content in self.promises.contents() if content["verdict"] == "safe"}.values())
 
+    def offload_content(self, content: Json) -> None:
+        """A content that has not yet given up its earlier piece stays."""
+        try:
+            self.home.api.post(f"/api/v1/contents/{content['id']}/offload")
+        except urllib.error.HTTPError as refusal:
+            check("is being repacked" in (detail := refusal.read().decode()), f"{content['name']} is safe, and not offloaded: {detail}")
+
     def offload(self) -> None:
         for content in self.safe_contents():
             if content["local"] and self.dice.random() < 0.8:
-                self.home.api.post(f"/api/v1/contents/{content['id']}/offload")
+                self.offload_content(content)
 
     def tidy(self) -> None:
         for step in self.random.sample((self.prune, self.offload), self.random.choice((0, 1, 2))):
