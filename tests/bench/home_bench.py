@@ -11,6 +11,7 @@ restore: `weir get` through the recovered node, which has no local copy. Content
 
 CPU time is that of the node and the commands, without the devnet and its providers. The folder is in TMPDIR, and needs five times
 --size. After a failure it is kept, and --resume goes on with the row that failed. RESTIC_BINARY names a restic to use.
+--beside measures the rows first, recovery and restore of this program and of an older one, in turns and on the same files.
 Exit status 1: a step failed, the node raised an alert, or a floor was missed.
 """
 import argparse
@@ -20,6 +21,7 @@ import os
 import pathlib
 import shutil
 import statistics
+import subprocess
 import sys
 import time
 from collections.abc import Callable, Iterator
@@ -41,6 +43,7 @@ from support.warm.large_files import NAME  # noqa: E402
 
 Figures = dict[str, float]
 MAX_CPU_RATIO = {"first": 1.5, "unchanged": 0.6, "restore": 1.3}
+MAX_RATIO_BESIDE = {"first": ("to older", 0.8), "restore": ("ratio", 1.1)}  # the older program is 0.6
 MAX_DU_SECONDS = 2
 DISK_PER_BYTE, DISK_PER_FILE = 5, 8192  # the source, the node's blocks and pieces, and two providers
 
@@ -125,23 +128,28 @@ class Run:
 
 
 ROWS = (Run.first, Run.unchanged, Run.changed, Run.du, Run.recovery, Run.restore)
+ROWS_OF_GIVEN_SOURCE = (Run.first, Run.recovery, Run.restore)
 
 
-def measure(folder: pathlib.Path, amount: home_folder.Amount) -> Iterator[tuple[str, Figures]]:
+def fill_source(folder: pathlib.Path, amount: home_folder.Amount) -> Figures:
+    needed, free = DISK_PER_BYTE * amount.size + DISK_PER_FILE * amount.files, shutil.disk_usage(folder).free
+    check(free >= needed, f"{folder} has {free // MIB} MiB free, and the run needs {needed // MIB} MiB")
+    real = in_subprocess(home_folder.fill, folder / "source", amount)
+    return {"files": amount.files, "MiB": amount.size / MIB, "real files": real.files, "real MiB": real.size / MIB}
+
+
+def measure(folder: pathlib.Path, amount: home_folder.Amount, source: pathlib.Path | None) -> Iterator[tuple[str, Figures]]:
     """Yields the rows in order. Those that an earlier attempt has left in `folder` are not measured again."""
     saved = folder / "rows.json"
     if not saved.exists():
-        needed, free = DISK_PER_BYTE * amount.size + DISK_PER_FILE * amount.files, shutil.disk_usage(folder).free
-        check(free >= needed, f"{folder} has {free // MIB} MiB free, and the run needs {needed // MIB} MiB")
-        real = in_subprocess(home_folder.fill, folder / "source", amount)
-        saved.write_text(json.dumps({"source": {"files": amount.files, "MiB": amount.size / MIB, "real files": real.files,
-                                                "real MiB": real.size / MIB}}))
+        saved.write_text(json.dumps({} if source else {"source": fill_source(folder, amount)}))
     rows = json.loads(saved.read_text())
     yield from rows.items()
     with real_network(folder) as cluster:
         node = cluster.node("recovered") if "recovery" in rows else initialized_node(cluster)
         run = Run(HomeNode(cluster, node.restart()), amount)
-        for row in ROWS:
+        run.home.given_source = source
+        for row in ROWS_OF_GIVEN_SOURCE if source else ROWS:
             if (name := row.__name__) in rows:
                 continue
             note(f"{name}: in {folder}, with the node's process {run.home.node.child.pid}")
@@ -162,9 +170,49 @@ def print_row(name: str, figures: Figures, as_json: bool) -> bool:
     """Returns whether the row misses its floor."""
     missed = name in MAX_CPU_RATIO and figures["ratio"] > MAX_CPU_RATIO[name]
     missed = missed or (name == "du" and figures["wall s"] >= MAX_DU_SECONDS)
+    if "to older" in figures and name in MAX_RATIO_BESIDE:
+        label, floor = MAX_RATIO_BESIDE[name]
+        missed = figures[label] > floor
     text = f"{name:11}" + "  ".join(f"{label} {round(value, 2)}" for label, value in figures.items())
     print(json.dumps({"row": name, **figures, "missed": missed}) if as_json else text + "  misses the floor" * missed, flush=True)
     return missed
+
+
+def measure_program(program: pathlib.Path, source: pathlib.Path) -> dict[str, Figures]:
+    """Runs in a process of its own, because the harness reads WEIR_BINARY once."""
+    child = subprocess.run([sys.executable, __file__, "--source", source, "--json"], env=dict(os.environ, WEIR_BINARY=str(program)),
+                           stdout=subprocess.PIPE, text=True)
+    rows = {row.pop("row"): row for row in map(json.loads, child.stdout.splitlines())}
+    check(len(rows) == len(ROWS_OF_GIVEN_SOURCE), f"the run of {program} has failed")
+    return {name: {label: value for label, value in row.items() if label != "missed"} for name, row in rows.items()}
+
+
+def measure_beside(older: pathlib.Path, source: pathlib.Path, is_older_first: bool) -> Iterator[tuple[str, Figures]]:
+    programs = [older, WEIR] if is_older_first else [WEIR, older]
+    rows = {program: measure_program(program, source) for program in programs}
+    for name, figures in rows[WEIR].items():
+        older_cpu = rows[older][name]["CPU s"]
+        yield name, figures | {"older CPU s": older_cpu, "to older": figures["CPU s"] / older_cpu}
+
+
+def measure_runs(options: argparse.Namespace) -> Iterator[tuple[str, Figures]]:
+    amount = home_folder.Amount(options.files, options.size * MIB)
+    if not options.beside:
+        for _ in range(options.runs):
+            with scratch(existing=options.resume) as folder:
+                yield from measure(folder, amount, options.source)
+        return
+    with scratch() as folder:
+        if not options.source:
+            print_row("source", fill_source(folder, amount), options.json)
+        for number in range(options.runs):
+            yield from measure_beside(options.beside, options.source or folder / "source", number % 2 == 0)
+
+
+def existing_path(text: str) -> pathlib.Path:
+    if not os.path.exists(text):
+        raise argparse.ArgumentTypeError(f"{text} does not exist")
+    return pathlib.Path(text).resolve()
 
 
 def parse_options() -> argparse.Namespace:
@@ -173,28 +221,27 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--size", type=int, default=10 << 10, metavar="MIB")
     parser.add_argument("--runs", type=int, default=1, help="several runs end with the medians, to which the floors then apply")
     parser.add_argument("--resume", type=pathlib.Path, metavar="FOLDER", help="that of a failed run, with the same --files and --size")
+    parser.add_argument("--source", type=existing_path, metavar="FOLDER", help="only the rows first, recovery and restore, of this folder")
+    parser.add_argument("--beside", type=existing_path, metavar="PROGRAM", help="an older weir")
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
     if min(options.files, options.size, options.runs) < 1:
         parser.error("--files, --size and --runs must be at least 1")
-    if options.resume and (options.runs > 1 or not (options.resume / "rows.json").exists()):
+    if options.resume and (options.runs > 1 or options.beside or not (options.resume / "rows.json").exists()):
         parser.error("--resume needs the folder of a failed run, and makes only that run")
     return options
 
 
 def main() -> int:
-    options, runs, missed = parse_options(), [], {}
+    options, runs, missed = parse_options(), {}, {}
     note(run_measured([restic_binary(), "version"])[1].strip())
-    for _ in range(options.runs):
-        runs.append({})
-        with scratch(existing=options.resume) as folder:
-            for name, figures in measure(folder, home_folder.Amount(options.files, options.size * MIB)):
-                runs[-1][name] = figures
-                missed[name] = print_row(name, figures, options.json)
+    for name, figures in measure_runs(options):
+        runs.setdefault(name, []).append(figures)
+        missed[name] = print_row(name, figures, options.json)
     if options.runs > 1:
         note(f"the medians of {options.runs} runs")
-        for name, figures in runs[0].items():
-            missed[name] = print_row(name, {label: statistics.median(run[name][label] for run in runs) for label in figures}, options.json)
+        for name, rows in runs.items():
+            missed[name] = print_row(name, {label: statistics.median(row[label] for row in rows) for label in rows[0]}, options.json)
     return int(any(missed.values()))
 
 

@@ -47,6 +47,11 @@ class HomeNode(LargeFiles):
 
     commands: list[Usage]
     last_epoch_at = 0.0
+    given_source: pathlib.Path | None = None
+
+    @property
+    def source(self) -> pathlib.Path:
+        return self.given_source or super().source
 
     def wait_for(self, probe: Callable[[], Any], what: str) -> Any:
         def step() -> Any:
