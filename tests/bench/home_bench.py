@@ -74,6 +74,7 @@ class Run:
                 "restic added MiB": (disk_bytes(self.repository) - before) / MIB}
 
     def first(self, figures: Figures) -> None:
+        home_folder.read_all(self.home.source)
         with self.home.measured(figures):
             self.home.back_up()
             note(f"the run is done, and the node has used {self.home.cpu_time():.1f} CPU s")
@@ -83,6 +84,7 @@ class Run:
         figures["data folder MiB"] = disk_bytes(self.home.node.folder) / MIB
         shutil.rmtree(self.repository, ignore_errors=True)
         self.restic("init")
+        home_folder.read_all(self.home.source)
         figures |= self.restic("backup", self.home.source)
 
     def unchanged(self, figures: Figures) -> None:

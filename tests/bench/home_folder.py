@@ -104,6 +104,15 @@ def change(source: pathlib.Path, amount: Amount) -> None:
     generate_files(source / "added", Amount(int(amount.files * ADDED), int(amount.size * ADDED)))
 
 
+def read_all(source: pathlib.Path) -> None:
+    """Each program then finds the page cache in the same state."""
+    for path in source.rglob("*"):
+        if not path.is_symlink() and path.is_file():
+            with open(path, "rb", buffering=0) as file:
+                while file.read(MIB):
+                    pass
+
+
 def same_bytes(first: str, second: str) -> bool:
     with open(first, "rb", buffering=0) as one, open(second, "rb", buffering=0) as other:
         while block := one.read(MIB):
