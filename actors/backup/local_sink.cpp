@@ -17,6 +17,7 @@
 #include "actors/support/service/ask.hpp"
 #include "actors/support/service/directory.hpp"
 #include "messages/support/log.hpp"
+#include "storage/blocks/block_store.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/import/extra_attributes.hpp"
 #include "storage/records/content_groups.hpp"
@@ -31,6 +32,11 @@ namespace {
 
 constexpr std::chrono::hours folder_write_timeout{24};
 constexpr std::size_t max_deferred_files = 10'000;
+
+/// The block store keeps a larger block in a file of its own, whose syncs a few such files in each batch cannot share.
+constexpr std::size_t max_small_file = block_store::options{}.small_block;
+/// Enough files of one block to fill the lanes of the hash functions, and to share their syncs.
+constexpr std::size_t leaf_batch_size = 8 << 20;
 
 collections::object_metadata metadata_of_file(const folder_sync::planned_file& f) {
   return {f.content_type, f.mtime, {}, {f.mode, f.kind == folder_sync::file_kind::link}, f.change_stamp, f.attributes};
@@ -212,7 +218,7 @@ task<nothing> local_sink::store(std::span<planned_file> files, upload_listener& 
     else
       WEIR_AWAIT_CHECK(store_file(f, listener));
   }
-  WEIR_AWAIT_CHECK(send_batch(listener));
+  WEIR_AWAIT_CHECK(send_batches(listener));
   if (oversized_.size() >= max_deferred_files)
     WEIR_AWAIT_CHECK(store_deferred(listener));
   co_return nothing{};
@@ -232,29 +238,57 @@ void local_sink::finish(const planned_file& f, const status& stored, upload_list
 task<nothing> local_sink::store_file(planned_file& f, upload_listener& listener) {
   if (f.displaces)
     return send_alone(f, listener);
-  auto data = folder_sync::read_small_file(f, put_many_limits::max_file_size);
+  auto data = folder_sync::read_small_file(f, max_chunk);
   if (!data) {
     finish(f, data.error(), listener);
     return nothing{};
   }
   if (!*data)
     return send_alone(f, listener);
-  batch_bytes_ += f.size;
-  batch_.objects.push_back({object_of(f), std::make_shared<const bytes>(**std::move(data))});
-  batched_.push_back(&f);
-  if (batched_.size() == put_many_limits::max_files || batch_bytes_ >= put_many_limits::max_bytes)
+  auto& batch = f.size <= max_small_file ? small_ : leaves_;
+  batch.size += f.size;
+  batch.request.objects.push_back({object_of(f), std::make_shared<const bytes>(**std::move(data))});
+  batch.files.push_back(&f);
+  if (small_.files.size() == put_many_limits::max_files || small_.size >= put_many_limits::max_bytes)
     return send_batch(listener);
+  if (leaves_.size >= leaf_batch_size)
+    return send_leaves(listener);
   return nothing{};
+}
+
+task<nothing> local_sink::send_batches(upload_listener& listener) {
+  WEIR_AWAIT_CHECK(send_batch(listener));
+  WEIR_AWAIT_CHECK(send_leaves(listener));
+  co_return nothing{};
+}
+
+/// A file that is refused is sent again alone, because it may fit where the batch does not, or wait for its room.
+task<nothing> local_sink::send_leaves(upload_listener& listener) {
+  auto batch = std::exchange(leaves_, {});
+  if (batch.files.empty())
+    co_return nothing{};
+  WEIR_AWAIT_CHECK(begin_run());
+  WEIR_AWAIT_RESULT(const auto outcomes,
+                    ask_actor(run_.self, folder_write_timeout, run_.services.objects, std::move(batch.request)));
+  for (std::size_t i = 0; i < batch.files.size(); ++i) {
+    if (outcomes && outcomes->entries.at(i))
+      finish(*batch.files[i], {}, listener);
+    else if (run_.is_stopping())
+      co_return fail(errc::cancelled);
+    else
+      WEIR_AWAIT_CHECK(send_alone(*batch.files[i], listener));
+  }
+  co_return nothing{};
 }
 
 /// The run ends if the node refuses every file, as it does when the disk is full.
 task<nothing> local_sink::send_batch(upload_listener& listener) {
-  const auto files = std::exchange(batched_, {});
+  auto batch = std::exchange(small_, {});
+  const auto& files = batch.files;
   if (files.empty())
     co_return nothing{};
-  batch_bytes_ = 0;
   WEIR_AWAIT_CHECK(begin_run());
-  WEIR_AWAIT(const auto outcomes, put_when_room(std::exchange(batch_, {})));
+  WEIR_AWAIT(const auto outcomes, put_when_room(std::move(batch.request)));
   if (std::ranges::none_of(outcomes.entries, [](const auto& entry) { return entry.ok(); }))
     co_return outcomes.entries.at(0).error();
   for (std::size_t i = 0; i < files.size(); ++i)
@@ -283,13 +317,17 @@ task<object_outcomes> local_sink::put_when_room(put_small_objects batch) {
 }
 
 task<nothing> local_sink::send_alone(planned_file& f, upload_listener& listener) {
-  WEIR_AWAIT_CHECK(send_batch(listener));
+  // The files before it must not wait for a long upload, and it may displace one of them.
+  if (f.displaces || f.size >= min_large_file)
+    WEIR_AWAIT_CHECK(send_batches(listener));
   for (bool fits = !has_stretches(f); fits;) {
     WEIR_AWAIT_RESULT(const auto sent, stream(f, listener));
     const auto outcome = sent ? sent->stored : status{sent.error()};
     if (!outcome && accounts::is_disk_full(outcome.error()) && can_use_stretches(f)) {
       fits = false;
     } else if (!sent) {
+      if (is_disk_wait(sent.error()))
+        WEIR_AWAIT_CHECK(send_batch(listener));
       WEIR_AWAIT_CHECK(wait_for_room(sent.error(), estimate_real_size(f.disk_path, f.size)));
     } else if (!folder_sync::take_retry(f, outcome)) {
       finish(f, outcome, listener);

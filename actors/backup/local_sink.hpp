@@ -33,6 +33,13 @@ private:
     status stored;
   };
 
+  /// Files that have been read and not sent.
+  struct file_batch {
+    put_small_objects request;
+    std::vector<planned_file*> files;
+    std::size_t size = 0;
+  };
+
   template <class Request>
   task<typename Request::response> ask(Request request) const;
   result<bool> needs_source(const content_id& id) const;
@@ -41,6 +48,8 @@ private:
   new_object object_of(const planned_file& f) const;
   task<nothing> store_file(planned_file& f, upload_listener& listener);
   task<nothing> send_batch(upload_listener& listener);
+  task<nothing> send_leaves(upload_listener& listener);
+  task<nothing> send_batches(upload_listener& listener);
   task<object_outcomes> put_when_room(put_small_objects batch);
   task<nothing> send_alone(planned_file& f, upload_listener& listener);
   task<file_outcome> stream(planned_file& f, upload_listener& listener);
@@ -63,10 +72,8 @@ private:
   std::string logged_wait_;
   std::vector<planned_file> oversized_; ///< for `store_deferred`
 
-  // The small files that have been read and not sent.
-  put_small_objects batch_;
-  std::vector<const planned_file*> batched_;
-  std::size_t batch_bytes_ = 0;
+  file_batch small_;
+  file_batch leaves_; ///< the larger files that are one block
 };
 
 } // namespace weir::queue

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Content-defined chunks for the large files of new backups."""
+import hashlib
 import os
 import pathlib
 
@@ -43,6 +44,18 @@ def only_large_files_of_new_backups_get_other_cids(folder: pathlib.Path) -> None
         same(chunkers(files, "later"), fixed)
 
 
+def files_of_one_block_share_a_commit_and_keep_their_cids_and_etags(folder: pathlib.Path) -> None:
+    sizes = [1, 65536, 65537, *range(200_000, 200_012), MIB, MIB + 1]
+    with large_files(folder) as files:
+        data = {f"{size:08}": files.splice(f"{size:08}", 0, 0, size, size) for size in sizes}
+        back_up(files.api, files.source, NAME)
+        same(chunkers(files, NAME), dict.fromkeys(data, ""))
+        entries = list(files.api.everything(f"/api/v1/collections/{NAME}/entries"))
+        same({entry["path"]: entry["etag"] for entry in entries}, {name: hashlib.md5(each).hexdigest() for name, each in data.items()})
+        times = {entry["modified"] for entry in entries if 65536 < entry["size"] <= MIB}
+        check(len(times) == 1, f"the files of one block were committed at {times}")
+
+
 def an_unchanged_file_is_neither_stored_again_nor_downloaded(folder: pathlib.Path) -> None:
     with large_files(folder) as files:
         data = files.splice("dump", 0, 0, 9 * MIB, 1)
@@ -67,4 +80,5 @@ def an_unchanged_file_is_neither_stored_again_nor_downloaded(folder: pathlib.Pat
 
 
 if __name__ == "__main__":
-    run_tests([only_large_files_of_new_backups_get_other_cids, an_unchanged_file_is_neither_stored_again_nor_downloaded])
+    run_tests([only_large_files_of_new_backups_get_other_cids, files_of_one_block_share_a_commit_and_keep_their_cids_and_etags,
+               an_unchanged_file_is_neither_stored_again_nor_downloaded])

@@ -79,6 +79,18 @@ def a_folder_job_waits_for_room_and_skips_what_never_fits(folder: pathlib.Path) 
         check(weir(api, "snapshots", "photos")[0]["reachedEnd"], "one file that never fits keeps every run from being whole")
 
 
+def the_files_of_a_refused_batch_wait_for_room_one_by_one(folder: pathlib.Path) -> None:
+    source = photos(folder, [MIB] * 20)
+    with small_node(folder, "--keep-free", "8MiB", clock=("--clock", "still")) as (node, api):
+        weir(api, "backup", source, "photos")
+        eventually(lambda: "Job photos waits" in node.log.read_text(), "the wait")
+        check(api.get("/api/v1/queue/jobs/photos")["progress"]["files"] % 8 != 0, "only whole batches of eight files were stored")
+        devnet_of(folder).post("/devnet/clock", {"mode": "automatic"})
+        eventually(lambda: api.get("/api/v1/queue/jobs/photos")["lastRun"]["state"] == "done", "the end of the run", interval=0.2)
+        weir(api, "get", "photos", "-o", folder / "back")
+        check(same_trees(source, folder / "back"), "the files differ")
+
+
 def a_running_job_shows_how_far_it_is(folder: pathlib.Path) -> None:
     """The chain stands still, so the run waits for room."""
     source, job = photos(folder, [2 * MIB] * 14), "/api/v1/queue/jobs/photos"
@@ -234,7 +246,8 @@ def keep_free_acts_on_a_member_that_does_not_lead(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([one_sync_stores_three_times_the_disk, an_encrypted_piece_needs_its_room_once,
+    run_tests([the_files_of_a_refused_batch_wait_for_room_one_by_one,
+               one_sync_stores_three_times_the_disk, an_encrypted_piece_needs_its_room_once,
                a_file_that_never_fits_does_not_stop_the_others, a_running_job_shows_how_far_it_is,
                a_sync_counts_as_running_while_it_reports,
                a_folder_job_waits_for_room_and_skips_what_never_fits, clients_are_told_to_retry_while_room_will_come,
