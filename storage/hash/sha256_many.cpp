@@ -1,5 +1,6 @@
 #include "storage/hash/sha256_many.hpp"
 
+#include "storage/commp/kernels.hpp"
 #include "storage/commp/sha256_constants.hpp"
 
 #include <algorithm>
@@ -156,13 +157,17 @@ void sha2_256_by(const commp::kernel& kernel, std::span<const bytes_view> messag
 }
 
 void sha2_256_many(std::span<const bytes_view> messages, std::span<sha256_digest> digests) {
-  const auto& kernel = commp::best_kernel();
   const auto order = longest_first(messages);
-  const auto alone = best_alone(kernel, messages, order);
-  for (std::size_t i = 0; i < alone; ++i)
-    digests[order[i]] = sha2_256(messages[order[i]]);
-  if (alone < order.size())
-    lane_hasher{kernel, messages, digests}.run(std::span{order}.subspan(alone));
+  std::span rest{order};
+  // Too few messages for the widest kernel may still fill the four streams of the SHA unit.
+  for (const auto* kernel : {&commp::best_kernel(), commp::sha_unit()}) {
+    const auto alone = kernel != nullptr ? best_alone(*kernel, messages, rest) : rest.size();
+    if (alone < rest.size())
+      lane_hasher{*kernel, messages, digests}.run(rest.subspan(alone));
+    rest = rest.first(alone);
+  }
+  for (const auto i : rest)
+    digests[i] = sha2_256(messages[i]);
 }
 
 } // namespace weir

@@ -107,7 +107,12 @@ INSTANTIATE_TEST_SUITE_P(kernels, sha256_many,
 // Whatever is left to one stream and whatever goes to the lanes.
 TEST(sha256, many_and_one_by_one_are_the_same) {
   for (const auto& sizes : std::vector<std::vector<std::size_t>>{
-           {}, {9}, {1 << 20, 10, 10}, std::vector<std::size_t>(33, 5000), {1 << 20, 1 << 20, 1 << 20, 1 << 20, 7}}) {
+           {},
+           {9},
+           {1 << 20, 10, 10},
+           {1 << 20, 9000, 9000, 9000, 8990, 100, 100, 100, 100, 100, 100, 100, 100, 100},
+           std::vector<std::size_t>(33, 5000),
+           {1 << 20, 1 << 20, 1 << 20, 1 << 20, 7}}) {
     const messages_of all{sizes};
     std::vector<sha256_digest> digests(sizes.size());
     sha2_256_many(all.views, digests);
