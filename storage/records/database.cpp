@@ -3,6 +3,7 @@
 #include "storage/support/crash_point.hpp"
 #include "storage/support/write_probe.hpp"
 
+#include <algorithm>
 #include <sys/statvfs.h>
 #include <thread>
 
@@ -17,6 +18,34 @@ bool has_room(const std::filesystem::path& folder, std::size_t bytes) {
     return true;
   return found.f_bavail * found.f_frsize >= bytes;
 }
+
+/// Orders a batch by its keys. LevelDB then inserts each row near the one before, along a path through its skip list
+/// that is in the processor's cache.
+class batch_sorter final : leveldb::WriteBatch::Handler {
+public:
+  /// A smaller batch gains nothing, and a larger one is not worth the memory of its copy.
+  static constexpr std::size_t min_size = 8 << 10, max_size = 8 << 20;
+
+  /// The writes of one key keep their order.
+  leveldb::Status sort(const leveldb::WriteBatch& batch, leveldb::WriteBatch& sorted) {
+    auto read = batch.Iterate(this);
+    std::ranges::stable_sort(rows_, {}, &row::key);
+    for (const auto& [key, value] : rows_)
+      value ? sorted.Put(slice(key), *value) : sorted.Delete(slice(key));
+    return read;
+  }
+
+private:
+  struct row {
+    std::string_view key;
+    std::optional<leveldb::Slice> value;
+  };
+
+  void Put(const leveldb::Slice& key, const leveldb::Slice& value) override { rows_.push_back({view(key), value}); }
+  void Delete(const leveldb::Slice& key) override { rows_.push_back({view(key), std::nullopt}); }
+
+  std::vector<row> rows_;
+};
 
 } // namespace
 
@@ -83,7 +112,11 @@ result<std::shared_ptr<engine>> database::reopen() {
 status database::write(engine& to, leveldb::WriteBatch& batch, bool sync) {
   leveldb::WriteOptions how;
   how.sync = sync;
-  auto written = to.db().Write(how, &batch);
+  leveldb::WriteBatch sorted;
+  const auto size = batch.ApproximateSize();
+  const bool is_sorted =
+      size >= batch_sorter::min_size && size <= batch_sorter::max_size && batch_sorter{}.sort(batch, sorted).ok();
+  auto written = to.db().Write(how, is_sorted ? &sorted : &batch);
   if (written.ok())
     return {};
   auto problem = from_leveldb(written, folder_.string());

@@ -261,6 +261,19 @@ TEST_F(store_test, local_records_have_no_revision) {
             errc::invalid_argument);
 }
 
+// A batch of this size is sorted before it is written.
+TEST_F(store_test, the_last_write_of_a_key_in_a_large_batch_counts) {
+  constexpr int keys = 600;
+  std::vector<local_mutation> batch;
+  for (int round = 0; round < 3; ++round)
+    for (int key = keys; key-- > 0;)
+      batch.push_back(
+          {"uploads", std::to_string(key), key % 3 == round ? std::nullopt : std::optional{std::to_string(round)}});
+  ASSERT_TRUE(store->local_write(batch, durability::synced));
+  for (int key = 0; key < keys; ++key)
+    EXPECT_EQ(store->local_find("uploads", std::to_string(key))->value_or("none"), key % 3 == 2 ? "none" : "2") << key;
+}
+
 TEST_F(store_test, migrations_convert_once_and_a_newer_format_is_refused) {
   commit(change({put("a", "1"), put("b", "drop")}));
   int runs = 0;
