@@ -1,7 +1,6 @@
 // Packs come and go.
 #include "storage/blocks/block_store_state.hpp"
 #include "storage/blocks/unusable_copy.hpp"
-#include "storage/commp/kernel.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/hash/verify_many.hpp"
 #include "storage/support/crash_point.hpp"
@@ -14,6 +13,9 @@
 namespace weir {
 
 namespace {
+
+/// Blocks of unequal sizes fill the lanes of the hash only if there are many more than lanes.
+constexpr std::size_t max_compared_blocks = 64, max_compared_bytes = 8 << 20;
 
 bool serves(const std::vector<pack_set::found>& places, const pack_place& place) {
   return std::any_of(places.begin(), places.end(), [&](auto& where) { return where.place == place; });
@@ -36,6 +38,7 @@ status block_store::state::remove_loose_group(const pack_set::pack_pointer& p, s
     blocks.push_back({&copy.id, copy.block});
   }
   const auto hashed = verify_blocks(blocks);
+  std::vector<bytes_view> replaced;
   for (std::size_t i = 0; i < copies.size(); ++i) {
     auto& [id, place, block] = copies[i];
     WEIR_TRY(const auto places, packed->places(id.multihash()));
@@ -43,23 +46,25 @@ status block_store::state::remove_loose_group(const pack_set::pack_pointer& p, s
     if (!serves(places, place) || (!is_intact && !read_place(id, {p, place}, block)))
       continue; // the loose copy is the good one
     verified.erase(id.multihash());
-    WEIR_CHECK(files->remove(id.multihash()));
+    replaced.push_back(id.multihash());
   }
-  return {};
+  return files->remove_all(replaced);
 }
 
 status block_store::state::remove_loose_of(const pack_set::pack_pointer& p, bool verify) {
-  std::vector<packed_copy> copies(commp::best_kernel().width); // their buffers are used again
-  std::size_t count = 0;
+  std::vector<packed_copy> copies;
+  std::size_t size = 0;
   const auto remove_group = [&] {
-    return remove_loose_group(p, std::span{copies}.first(std::exchange(count, 0)), verify);
+    auto group = std::exchange(copies, {});
+    size = 0;
+    return remove_loose_group(p, group, verify);
   };
   const auto add = [&](bytes_view multihash, const pack_place& place) -> status {
     if (!files->size_of(multihash))
       return {};
-    copies[count].id = cid::v1(codec::raw, multihash);
-    copies[count].place = place;
-    return ++count == copies.size() ? remove_group() : status{};
+    copies.push_back({cid::v1(codec::raw, multihash), place, {}});
+    size += place.size;
+    return copies.size() == max_compared_blocks || size >= max_compared_bytes ? remove_group() : status{};
   };
   if (files->has_folders()) {
     WEIR_CHECK(each_place(*p, add));
@@ -126,8 +131,6 @@ result<bool> block_store::state::needs(const pack_set::pack_pointer& p, bytes_vi
 result<bool> block_store::state::must_copy(const pack_set::pack_pointer& p, bytes_view multihash,
                                            const pack_place& place, const keep_rule& keep) {
   WEIR_TRY(const auto places, packed->places(multihash));
-  if (!stays_in(places))
-    return needs(p, multihash, place, keep);
   const auto id = cid::v1(codec::raw, multihash);
   bytes block;
   const auto is_intact = [&](const pack_set::found& where) {
@@ -137,11 +140,13 @@ result<bool> block_store::state::must_copy(const pack_set::pack_pointer& p, byte
     return checked || checked.error().code == errc::unsupported; // a hash that this build cannot compute
   };
   rotten_copies damaged_copies{*this};
+  bool is_elsewhere = false;
   for (const auto& other : places) {
     if (!other.in->relied_on())
       continue;
+    is_elsewhere = true;
     if (is_intact(other))
-      return needs(p, multihash, place, keep);
+      return other.in != p && serves(places, place) ? result<bool>{false} : needs(p, multihash, place, keep);
     damaged_copies.add(id);
     if (has_owner())
       suspects.add(multihash, other.place);
@@ -149,6 +154,8 @@ result<bool> block_store::state::must_copy(const pack_set::pack_pointer& p, byte
       return needs(p, multihash, place, keep);
     WEIR_CHECK(packed->forget(multihash, other.place));
   }
+  if (!is_elsewhere)
+    return needs(p, multihash, place, keep);
   return needs(p, multihash, place, [](bytes_view) { return result<bool>{true}; }); // the other pack needs it
 }
 

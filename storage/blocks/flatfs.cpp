@@ -206,12 +206,26 @@ status flatfs::publish(const std::vector<staged>& group) {
 }
 
 status flatfs::remove(bytes_view multihash) {
-  auto size = size_of(multihash);
-  if (!size)
-    return size.error().code == errc::not_found ? status{} : status{size.error()};
-  WEIR_CHECK(remove_file(path_of(multihash)));
-  change_usage(-static_cast<std::int64_t>(*size));
-  return {};
+  return remove_all({&multihash, 1});
+}
+
+/// The usage changes once, because the last blocks of a store would each rewrite its file.
+status flatfs::remove_all(std::span<const bytes_view> multihashes) {
+  std::int64_t freed = 0;
+  const auto remove_each = [&]() -> status {
+    for (const auto multihash : multihashes) {
+      const auto size = size_of(multihash);
+      if (!size && size.error().code == errc::not_found)
+        continue;
+      WEIR_CHECK(size ? remove_file(path_of(multihash)) : status{size.error()});
+      freed += static_cast<std::int64_t>(*size);
+    }
+    return {};
+  };
+  auto removed = remove_each();
+  if (freed != 0)
+    change_usage(-freed);
+  return removed;
 }
 
 bool flatfs::find_folders() const {

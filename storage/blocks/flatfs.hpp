@@ -80,6 +80,8 @@ public:
   /// Fine when there is none. Not durable before `sync`: a block that comes
   /// back after a crash does no harm.
   status remove(bytes_view multihash);
+  /// The same for several blocks. It stops at the first error.
+  status remove_all(std::span<const bytes_view> multihashes);
   /// Could there be a block? Only a store that never had one says no.
   bool has_folders() const { return has_folders_; }
   /// Everything that was done is on the disk.

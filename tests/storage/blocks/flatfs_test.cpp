@@ -1,4 +1,5 @@
 // The folders of Kubo's flatfs: its names, its blocks, its layout.
+#include "storage/blocks/flatfs.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/ipld/links.hpp"
 #include "storage/unixfs/file_reader.hpp"
@@ -35,6 +36,22 @@ TEST(flatfs_names, only_names_of_multihashes) {
   for (auto bad :
        {"", ".data", "CIQ.data", "ciq.data", "put-123", "CIQA4CYJXOU37JJEVXYVJ22NHS2CB5234Q4SQHNIUPIECP3F2SPR23Q"})
     EXPECT_FALSE(flatfs_multihash(bad)) << bad;
+}
+
+TEST(flatfs, removing_several_blocks_skips_absent_ones_and_keeps_the_usage) {
+  test::temp_dir folder;
+  const auto files = flatfs::open(folder / "blocks");
+  ASSERT_TRUE(files);
+  const auto first = cid_for(block_of("a")), second = cid_for(block_of("bb")), kept = cid_for(block_of("ccc"));
+  const auto absent = cid_for(block_of("absent"));
+  ASSERT_TRUE((*files)->publish({*(*files)->stage(first.multihash(), as_bytes("a")),
+                                 *(*files)->stage(second.multihash(), as_bytes("bb")),
+                                 *(*files)->stage(kept.multihash(), as_bytes("ccc"))}));
+  ASSERT_TRUE((*files)->remove_all(std::vector<bytes_view>{first.multihash(), absent.multihash(), second.multihash()}));
+  EXPECT_FALSE((*files)->size_of(first.multihash()));
+  EXPECT_FALSE((*files)->size_of(second.multihash()));
+  EXPECT_TRUE((*files)->size_of(kept.multihash()));
+  EXPECT_EQ((*files)->disk_usage(), 3U);
 }
 
 TEST(block_store, reads_what_kubo_wrote) {
