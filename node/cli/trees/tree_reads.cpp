@@ -19,45 +19,74 @@ namespace {
 constexpr retry_policy read_retries{.first = std::chrono::milliseconds{800}, .attempts = 4};
 constexpr unsigned max_exhausted_requests = 8;
 
-/// Checks the bytes of a whole file, which may have changed on their way from the node.
+/// Checks the bytes of a whole file, which may have changed on their way from the node. It prefers the CID to the MD5,
+/// which takes two to three times as long.
 class file_checksum {
 public:
   explicit file_checksum(const tree_entry& file) : file_{file} {
-    if (file.has_default_cid)
-      hasher_.emplace(file.chunker);
-    if (!file.md5.empty() || file.has_default_cid || file.size.value_or(UINT64_MAX) > max_block_size)
-      return;
-    if (const auto id = cid::parse(file.cid); id && id->codec() == codec::raw)
+    const auto id = cid::parse(file.cid);
+    if (id && id->codec() == codec::raw && file.size.value_or(UINT64_MAX) <= max_block_size)
       raw_cid_ = *id;
+    else if (file.has_default_cid || (id && id->codec() == codec::dag_pb && !file.md5.empty()))
+      hasher_.emplace(file.chunker);
   }
 
   status add(bytes_view data) {
-    if (!file_.md5.empty())
+    if (hasher_ && data.size() == file_.size)
+      return hasher_->write(data);
+    if (raw_cid_ || hasher_)
+      unhashed_.insert(unhashed_.end(), data.begin(), data.end());
+    else if (!file_.md5.empty())
       md5_.update(data);
-    if (raw_cid_)
-      raw_block_.insert(raw_block_.end(), data.begin(), data.end());
-    return file_.has_default_cid ? hasher_->write(data) : status{};
+    return hasher_ && unhashed_.size() >= hashed_together ? flush() : status{};
   }
 
-  status finish() {
-    bool matches = file_.md5.empty() || to_hex(md5_.current()) == file_.md5;
-    if (raw_cid_)
-      matches = verify_block(*raw_cid_, raw_block_).ok();
-    if (file_.has_default_cid) {
-      WEIR_TRY(const auto made, hasher_->finish());
-      matches = made == file_.cid;
-    }
+  /// `read_again` supplies the file once more.
+  status finish(const byte_feed& read_again) {
+    WEIR_TRY(const bool matches, hasher_ ? matches_dag(read_again) : result<bool>{matches_block_or_md5()});
     if (matches)
       return {};
     return fail(errc::corrupt, "The download does not match the file's checksum. Run `weir store check`.", file_.path);
   }
 
 private:
+  /// Several leaves, which are hashed at once.
+  static constexpr std::size_t hashed_together = 4 << 20;
+
+  status flush() {
+    auto written = hasher_->write(unhashed_);
+    unhashed_.clear();
+    return written;
+  }
+
+  bool matches_block_or_md5() {
+    if (raw_cid_ && verify_block(*raw_cid_, unhashed_))
+      return true;
+    md5_.update(unhashed_);
+    return file_.md5.empty() ? !raw_cid_ : to_hex(md5_.current()) == file_.md5;
+  }
+
+  /// An entry with an MD5 does not promise that its CID is the one of an upload. So bytes with another CID are right
+  /// too, if that is the CID of bytes with the MD5.
+  result<bool> matches_dag(const byte_feed& read_again) {
+    WEIR_CHECK(flush());
+    WEIR_TRY(const auto made, hasher_->finish());
+    if (made == file_.cid || file_.md5.empty())
+      return made == file_.cid;
+    hasher_.emplace(file_.chunker);
+    WEIR_CHECK(read_again([this](bytes_view data) {
+      md5_.update(data);
+      return hasher_->write(data);
+    }));
+    WEIR_TRY(const auto made_again, hasher_->finish());
+    return made_again == made && to_hex(md5_.current()) == file_.md5;
+  }
+
   const tree_entry& file_;
-  md5_stream md5_;
-  std::optional<cid> raw_cid_; ///< of a file that is one raw block and has no other checksum
-  bytes raw_block_;
+  std::optional<cid> raw_cid_; ///< of a file that is one raw block
   std::optional<unixfs::cid_hasher> hasher_;
+  bytes unhashed_;
+  md5_stream md5_;
 };
 
 /// Fills `buffer` with the next bytes, of which there are fewer only at the end of the file.
@@ -132,7 +161,13 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
     return sunk ? outcome : sunk;
   if (is_sized && done != wanted)
     return fail(errc::corrupt, "The download is shorter than the file.", file.path);
-  return is_whole ? checksum.finish() : status{};
+  const auto read_again = [&](const byte_sink& again) {
+    auto unchecked = file;
+    unchecked.cid = unchecked.md5 = {};
+    unchecked.has_default_cid = false;
+    return read(node, unchecked, again);
+  };
+  return is_whole ? checksum.finish(std::cref(read_again)) : status{};
 }
 
 result<std::string> entry_reader::link_target(client& node, const tree_entry& link) {

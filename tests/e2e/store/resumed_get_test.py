@@ -7,9 +7,10 @@ import os
 import pathlib
 import random
 import signal
+import subprocess
 from collections.abc import Iterator
 
-from support.harness import DEADLINE, check, run_tests
+from support.harness import DEADLINE, WEIR, check, run_tests
 from support.polling import eventually
 from support.servers.told_node import CID, command, node_that, say
 from support.values import MIB
@@ -25,12 +26,14 @@ class LargeFile:
         self.out, self.data, self.offsets = out, DATA, []
         self.stop: int | None = SENT
         self.hangs = False
+        self.answers: list[bytes] = []  # each replaces `data` at the next request
         self.entry = {"path": "large", "content": "id", "cid": CID, "size": len(DATA), "etag": hashlib.md5(DATA).hexdigest()}
         self.entries = [self.entry]
 
     def send(self, request: http.server.BaseHTTPRequestHandler) -> None:
         offset = int(request.headers.get("Range", "bytes=0-")[6:-1])
         self.offsets.append(offset)
+        self.data = self.answers.pop(0) if self.answers else self.data
         if offset == self.stop:
             return request.say(404, {"code": "not-found", "detail": "The block was not found."})
         request.send_response(206 if offset else 200)
@@ -111,6 +114,21 @@ def the_checksum_of_the_file_covers_the_kept_bytes(folder: pathlib.Path) -> None
         check("checksum" in file.get("--continue", expect=1) and not os.listdir(file.out), "the wrong bytes stay")
 
 
+def a_file_is_checked_by_its_cid_and_else_by_its_md5(folder: pathlib.Path) -> None:
+    def cid_of(data: bytes) -> str:
+        (folder / "file").write_bytes(data)
+        return subprocess.run([WEIR, "cid", folder / "file"], capture_output=True, text=True, check=True).stdout.split()[0]
+
+    wrong = DATA[:-1] + b"x"
+    cases = [(DATA, [DATA], 0), (DATA[1:], [DATA, DATA], 0), (DATA, [wrong, wrong], 1), (DATA, [wrong, DATA], 1)]
+    for number, (named, answers, status) in enumerate(cases):
+        with large_file(folder / str(number)) as file:
+            file.entry["cid"], file.stop, file.answers = cid_of(named), None, answers
+            said = file.get(expect=status)
+            check(not file.answers and len(file.offsets) == (2 if number else 1), f"case {number} asked from {file.offsets}")
+            check("checksum" in said and not os.listdir(file.out) if status else (file.out / "large").read_bytes() == DATA, said)
+
+
 def kept_bytes_serve_only_their_own_version(folder: pathlib.Path) -> None:
     with large_file(folder / "changed") as file:
         file.get(expect=1)
@@ -151,4 +169,5 @@ def a_sparse_file_is_resumed(folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([a_failed_download_is_resumed_as_often_as_needed, an_interrupted_or_killed_download_is_resumed,
                damaged_kept_bytes_are_downloaded_again, the_checksum_of_the_file_covers_the_kept_bytes,
+               a_file_is_checked_by_its_cid_and_else_by_its_md5,
                kept_bytes_serve_only_their_own_version, a_link_in_place_of_the_kept_bytes_is_not_followed, a_sparse_file_is_resumed])
