@@ -84,9 +84,13 @@ class HomeNode(LargeFiles):
         check(run["state"] == "done", f"the backup has failed: {run}")
 
     def offload_all(self) -> None:
+        """A part of the catalog that has a piece of its own stays."""
+        def are_gone() -> bool:
+            carriers = self.api.get("/api/v1/catalog")["pieces"]
+            return not any(piece["local"] and piece["contents"] > (piece["cid"] in carriers)
+                           for piece in self.api.everything("/api/v1/pieces"))
         self.command("offload", NAME)
-        self.pass_until(lambda: not any(piece["local"] and piece["contents"] for piece in self.api.everything("/api/v1/pieces")),
-                        "the piece files to go", HOUR)
+        self.pass_until(are_gone, "the piece files to go", HOUR)
 
     def cpu_time(self) -> float:
         return time.clock_gettime(~self.node.child.pid << 3 | 2) if self.node.is_running() else 0  # as clock_getcpuclockid(3)
