@@ -162,7 +162,10 @@ class Rehearsal:
         self.until(user.is_safe, "the end of the old deals")
 
     def lose_node_and_get_all(self) -> None:
+        """The repairs can take weeks of the chain's time, in which the daily timer has not run."""
         user = self.user
+        self.back_up()
+        self.until(lambda: all(each["code"] != "backup-stale" for each in user.run("status")["conditions"]), "a recent run")
         self.until(lambda: user.api.get("/api/v1/catalog")["upToDate"], "the catalog")
         user.run("status", "--check")
         user.lose_node()
