@@ -70,13 +70,13 @@ task<nothing> stretch_pacer::check(bool is_waiting) {
   const auto state = run_.d.look();
   WEIR_TRY(const auto job, find_job(*state, {run_.job.owner, run_.job.name}));
   const auto path = read_path_state();
-  if (const bool is_unwanted = path == path_state::deleted || is_excluded(job.settings);
-      is_unwanted || path == path_state::moved)
-    return leave("retry", is_unwanted, fail(errc::not_found, "The file has left the source.", file_.disk_path));
+  if (path == path_state::deleted || is_excluded(job.settings))
+    return leave("retry", true, fail(errc::not_found, "The file has left the source.", file_.disk_path));
   const auto continued = fail(errc::cancelled, std::string{folder_sync::continued_file_message});
   // A file that is often replaced is still stored, if its changes need neither a further stretch nor a wait.
   const bool is_outdated = path == path_state::replaced && !progress_.is_read && (is_waiting || progress_.added > 0);
-  if (job.paused || job.settings != run_.job.settings || is_outdated)
+  // A moved file may still be in the source, so the run is not complete without it.
+  if (job.paused || job.settings != run_.job.settings || is_outdated || path == path_state::moved)
     return leave("retry", false, continued);
   WEIR_TRY(auto trigger, progress_.is_read ? std::string{} : find_passing_run(*state, job, is_waiting));
   return trigger.empty() ? task<nothing>{nothing{}} : leave(std::move(trigger), false, continued);

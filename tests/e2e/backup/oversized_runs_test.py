@@ -59,6 +59,8 @@ def a_paused_moved_or_replaced_file_continues(folder: pathlib.Path) -> None:
             eventually(lambda runs=runs: len(laptop.runs()) > runs and laptop.get("/queue/jobs/docs")["progress"]["bytes"], "the next run",
                        retried=TypeError)
             laptop.await_idle()
+            check(CONTINUED in laptop.runs()[runs - 1]["message"], laptop.runs())
+            same(laptop.get("/collections/docs/last-runs")["lastCompleteRun"], None)
         laptop.work_until(laptop.is_resting, "the end of the last run")
         same((laptop.paths(), laptop.stretches()), (["letter", "moved"], []))
         laptop.await_safe()
