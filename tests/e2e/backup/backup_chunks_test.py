@@ -52,8 +52,10 @@ def files_of_one_block_share_a_commit_and_keep_their_cids_and_etags(folder: path
         same(chunkers(files, NAME), dict.fromkeys(data, ""))
         entries = list(files.api.everything(f"/api/v1/collections/{NAME}/entries"))
         same({entry["path"]: entry["etag"] for entry in entries}, {name: hashlib.md5(each).hexdigest() for name, each in data.items()})
-        times = {entry["modified"] for entry in entries if 65536 < entry["size"] <= MIB}
-        check(len(times) == 1, f"the files of one block were committed at {times}")
+        ids = {entry["content"] for entry in entries if 65536 < entry["size"] <= MIB}
+        changes = files.api.get("/api/v1/events?kind=content.stored&from=1&limit=1000")["items"]
+        revisions = {each["revision"] for each in changes if any(event["subject"] in ids for event in each["events"])}
+        check(len(revisions) == 1, f"the files of one block were committed at the revisions {revisions}")
 
 
 def an_unchanged_file_is_neither_stored_again_nor_downloaded(folder: pathlib.Path) -> None:
