@@ -85,6 +85,7 @@ class HomeRun(HomeUser):
         self.trouble = "an outage of one provider"
         self.log(f"{provider} is down")
         self.home.network.warm.set(provider, offline="on", silent="on")
+        self.pass_time(DAY)
         with rule("safe against the truth"):
             self.home.until(lambda: self.home.get(f"/collections/{NAME}")["verdict"] != "safe", "another verdict", SAFE_TIME)
         self.night(lambda: self.source.edit_page(path))
@@ -109,7 +110,8 @@ class HomeRun(HomeUser):
                 self.offload_content(content)
         self.pass_time(HOUR)
         is_lost = hits_both and not self.home.get(f"/pieces/{piece}")["local"]
-        files = self.costs.rented()[commitment_of(piece)][:COPIES if is_lost else 1]
+        everywhere = [file for (_, each), file in self.costs.provider_files().items() if each == commitment_of(piece)]
+        files = everywhere if is_lost else self.costs.rented()[commitment_of(piece)][:1]
         self.log(f"{piece} is destroyed at {[file.parts[-3] for file in files]}")
         for file in files:
             file.write_bytes(b"\xff" * file.stat().st_size)
@@ -174,6 +176,7 @@ class HomeRun(HomeUser):
         self.log("the node is lost")
         self.costs.may_upload_again = True
         self.promises.read.clear()
+        kept = {version["content"] for version in self.promises.versions()}
         with rule("recovery"):
             report = self.home.replace_nodes()
             shutil.rmtree(self.source.top)
@@ -189,12 +192,14 @@ class HomeRun(HomeUser):
         self.note_night(f"restored from night {number}")
         self.request_run()
         self.await_run()
-        self.remove_unsent_versions(later)
+        self.remove_lost_versions(kept, later)
 
-    def remove_unsent_versions(self, later: list[Tree]) -> None:
-        """The catalog can name files of later nights that no provider had yet. Their alarm would hide every other."""
+    def remove_lost_versions(self, kept: set[str], later: list[Tree]) -> None:
+        """The catalog can name versions that were pruned since, and files of later nights that no provider had yet."""
         for version, content in self.promises.contents():
-            if version["verdict"] == "lost" and not content["pieces"]:
+            if not version["latest"] and content["id"] not in kept and content["created"] < self.nights[-1].since_ms:
+                self.remove_version(version)
+            elif version["verdict"] == "lost" and not content["pieces"]:
                 is_late = any((file := tree.get(version["path"])) and file.size == version["size"] for tree in later)
                 check(is_late or self.promises.destroyed, f"recovery: {version} is lost")
                 self.remove_version(version)

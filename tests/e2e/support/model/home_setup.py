@@ -162,6 +162,14 @@ class Home:
         return {(deal["piece"], deal["provider"], state) for state in ("intended", "proposed")
                 for deal in self.get(f"/deals?state={state}")["items"]}
 
+    def await_packing_retries(self) -> None:
+        """A packing that begins before the node has reached the chain is repeated after five real seconds."""
+        def has_none() -> bool:
+            return not any("is offline" in bucket["problem"]["message"] for bucket in self.get_all("/buckets?state=init"))
+        if not has_none():
+            eventually(lambda: self.check_running() or has_none(), "the packing")
+            self.await_idle()
+
     def catch_up_clock(self) -> None:
         """In a long wait, restarts stand for the nightly timer: each makes up a run."""
         if self.now > self.started_at + MAX_CLOCK_LAG and not any(job["running"] for job in self.get("/queue/jobs")["items"]):
@@ -176,6 +184,7 @@ class Home:
             self.await_idle()
             if not pending:
                 self.catch_up_clock()
+                self.await_packing_retries()
             yield
             if self.now >= end:
                 return
