@@ -1,5 +1,5 @@
 cmake_minimum_required(VERSION 3.25)
-project(weir VERSION 0.6.0 LANGUAGES C CXX ASM)
+project(weir VERSION 0.7.0 LANGUAGES C CXX ASM)
 
 include(CMakeDependentOption)
 option(WEIR_BUILD_NODE "Build the weir program. When off, only the libraries are built." ${PROJECT_IS_TOP_LEVEL})

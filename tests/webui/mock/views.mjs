@@ -138,7 +138,7 @@ export function flow(world, window) {
 
 export function node(world) {
   return {
-    version: '0.6.0', network: world.network, role: 'both', startedAt: world.startedAt, uptimeSeconds: Math.round((world.clock - world.startedAt) / 1000), revision: world.revision,
+    version: '0.7.0', network: world.network, role: 'both', startedAt: world.startedAt, uptimeSeconds: Math.round((world.clock - world.startedAt) / 1000), revision: world.revision,
     epoch: world.epoch, finalizedEpoch: world.epoch - 30, genesisTime: world.genesis, epochSeconds: 30, chain: { connected: world.network !== 'none', lagEpochs: 0, problem: null },
     store: { blocks: 4812, blockBytes: 612 * 2 ** 20, pieceBytes: 3 * 2 ** 30, freeBytes: world.freeBytes }, memory: { rss: 84 * 2 ** 20 },
     queues: [
