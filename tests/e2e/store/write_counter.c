@@ -5,6 +5,7 @@
 #include <fcntl.h>
 #include <stdint.h>
 #include <stdlib.h>
+#include <string.h>
 #include <sys/mman.h>
 #include <unistd.h>
 
@@ -19,15 +20,33 @@ __attribute__((constructor)) static void map_counts(void) {
   close(fd);
 }
 
-#define COUNTED(counter, type, name, parameters, arguments)       \
-  type name parameters {                                          \
-    ++counts[counter];                                            \
-    return ((type(*) parameters)dlsym(RTLD_NEXT, #name))arguments; \
+#define COUNTED(name)                                   \
+  int name(int fd) {                                    \
+    ++counts[syncs];                                    \
+    return ((int (*)(int))dlsym(RTLD_NEXT, #name))(fd); \
   }
 
-COUNTED(syncs, int, fsync, (int fd), (fd))
-COUNTED(syncs, int, fdatasync, (int fd), (fd))
-COUNTED(syncs, int, syncfs, (int fd), (fd))
-/* leveldb::WriteBatch::Put and Delete */
-COUNTED(rows, void, _ZN7leveldb10WriteBatch3PutERKNS_5SliceES3_, (void *batch, void *key, void *value), (batch, key, value))
-COUNTED(rows, void, _ZN7leveldb10WriteBatch6DeleteERKNS_5SliceE, (void *batch, void *key), (batch, key))
+COUNTED(fsync)
+COUNTED(fdatasync)
+COUNTED(syncfs)
+
+/* LevelDB inserts a batch with leveldb::WriteBatch::Iterate. The program calls that too, when it copies a batch.
+   A batch is a std::string of a sequence number, the count of its rows, and the rows. */
+#define ITERATE _ZNK7leveldb10WriteBatch7IterateEPNS0_7HandlerE
+#define QUOTED(name) #name
+#define NEXT(name) dlsym(RTLD_NEXT, QUOTED(name))
+
+/* Large enough to be returned through a pointer, like leveldb::Status. The call fills in the caller's own. */
+typedef struct {
+  void *words[3];
+} status;
+
+status ITERATE(const char *const *batch, void *handler) {
+  Dl_info caller;
+  if (dladdr(__builtin_return_address(0), &caller) && strstr(caller.dli_fname, "libleveldb")) {
+    uint32_t count;
+    memcpy(&count, *batch + sizeof(uint64_t), sizeof count);
+    counts[rows] += count;
+  }
+  return ((status(*)(const char *const *, void *))NEXT(ITERATE))(batch, handler);
+}
