@@ -56,7 +56,8 @@ class Promises:
 
     def is_result_of(self, run: Json, tree: Tree) -> bool:
         """A large file that the run names as left out is missing, or has the bytes of an earlier night."""
-        number, left_out = math.ceil(self.night_of(run)), {failure["path"] for failure in run["failures"]}
+        number = math.ceil(self.night_of(run))
+        left_out = {failure["path"].removeprefix(f"{run['source']}/") for failure in run["failures"]}
         expected = self.nights[number].tree
         return all(path in left_out and path.startswith("large") and
                    (path not in tree or any(night.tree.get(path) == tree[path] for night in self.nights[:number]))
