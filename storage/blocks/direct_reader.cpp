@@ -53,7 +53,7 @@ bool direct_reader::read(int fd, std::uint64_t offset, std::size_t size, bytes& 
 
 void direct_reader::record(std::uint64_t size, std::chrono::microseconds took) {
   microseconds_ += static_cast<std::uint64_t>(took.count());
-  if ((bytes_ += size) < sample_bytes)
+  if (bytes_.fetch_add(size) + size < sample_bytes)
     return;
   const bool is_slow = bytes_.exchange(0) < min_bytes_per_microsecond * microseconds_.exchange(0);
   if (was_slow_.exchange(is_slow) && is_slow)

@@ -80,6 +80,7 @@ void find_shares(file& f, const previous_version& before, std::map<cid, taken_le
 
 void drop_drained_shares(file& f, const std::map<cid, taken_leaves>& taken) {
   std::vector<draining::share> sizes;
+  sizes.reserve(f.shares.size());
   for (const auto& each : f.shares)
     sizes.push_back({each.bytes, taken.at(each.part->piece).bytes, each.part->length});
   const auto drains = draining::choose(sizes, full_piece);

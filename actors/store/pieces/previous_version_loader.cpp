@@ -26,6 +26,7 @@ struct previous_version_loader::new_file {
   /// The pieces of those two files come first, so that what has drained from another piece stays out of it.
   std::vector<cid> ranked_pieces() const {
     std::vector<cid> pieces;
+    pieces.reserve(leaves_in.size());
     for (const auto& [id, leaves] : leaves_in)
       pieces.push_back(id);
     std::ranges::stable_sort(pieces, std::greater{}, [this](const cid& id) {

@@ -1,5 +1,6 @@
 #include "storage/blocks/direct_reader.hpp"
 
+#include "storage/support/file.hpp"
 #include "tests/storage/blocks/pack_fixture.hpp"
 #include "tests/support/cold_file_system.hpp"
 #include "tests/support/crc_checksum.hpp"
