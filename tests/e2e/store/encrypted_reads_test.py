@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Serving, reading, checking and repairing encrypted pieces."""
+import concurrent.futures
 import os
 import pathlib
 import random
@@ -170,11 +171,13 @@ def a_check_without_repair_gets_a_damaged_name_list_from_a_provider(folder: path
         relisted = listed.with_stem(str(int(listed.stem) + 1))
         os.mkfifo(hold := pathlib.Path(f"{relisted}.hold"))
         weir(api, "devnet", "set", provider, "corrupt-retrieval=off")
-        api.post("/api/v1/store/check", {})
-        eventually(lambda: pack.read_bytes() == intact and relisted.exists(), "the new file")
-        check(failures(), "the failure has ended before the store reads the new file")
-        hold.write_bytes(b"")
-        hold.unlink()
+        with concurrent.futures.ThreadPoolExecutor(1) as pool:
+            checked = pool.submit(api.post, "/api/v1/store/check")  # if its repair begins before it ends, it waits for the held rename
+            eventually(lambda: pack.read_bytes() == intact and relisted.exists(), "the new file")
+            check(failures(), "the failure has ended before the store reads the new file")
+            hold.write_bytes(b"")
+            hold.unlink()
+            check(not checked.result()["missing"], "the check misses blocks while the file is replaced")
         eventually(lambda: not failures(), "the repair")
         check(api.post("/api/v1/store/check", {})["whole"], "the repaired pack counts as damaged")
 
