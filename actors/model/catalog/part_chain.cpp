@@ -139,6 +139,16 @@ part_chain link_parts(std::vector<const known_part*> parts) {
   return chain;
 }
 
+/// Leaves out the parts that are not kept if the others reach as far, because a piece of the chain stays rented.
+part_chain link_lasting_parts(std::vector<const known_part*> parts) {
+  auto all = link_parts(parts);
+  if (std::ranges::all_of(all, &known_part::is_kept))
+    return all;
+  std::erase_if(parts, [](const known_part* p) { return !p->is_kept; });
+  auto kept = link_parts(std::move(parts));
+  return !kept.empty() && kept.back().part.through >= all.back().part.through ? kept : all;
+}
+
 std::vector<const known_part*> extensible_parts(const catalog_survey& survey) {
   std::vector<const known_part*> usable;
   for (const auto& p : survey.parts)
@@ -213,7 +223,7 @@ part_chain retrievable_chain(const catalog_survey& survey) {
       by_lineage[p.part.lineage].push_back(&p);
   part_chain best;
   for (auto& [lineage, parts] : by_lineage) {
-    auto chain = link_parts(std::move(parts));
+    auto chain = link_lasting_parts(std::move(parts));
     if (!chain.empty() && lineage == survey.state->value.lineage)
       return chain;
     if (!chain.empty() && (best.empty() || history_rank(chain.back().part) > history_rank(best.back().part)))

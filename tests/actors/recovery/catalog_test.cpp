@@ -165,6 +165,30 @@ TEST_F(stored_catalog, a_removed_carrier_is_replaced_by_a_base_and_old_markers_g
   expect_chain_equals_store();
 }
 
+TEST_F(stored_catalog, a_retired_base_is_not_needed_once_an_older_one_is_continued_past_it) {
+  start_with_seed();
+  const auto older = piece_of(pack("older base"));
+  make_retrievable(older);
+  for (int i = 0; i < 30; ++i)
+    upload(to_hex(random_bytes(200)), random_bytes(10));
+  make_retrievable(piece_of(pack("large increment")));
+  const auto newer = piece_of(pack("newer base"));
+  ASSERT_TRUE(newer.catalog.is_base());
+  make_retrievable(newer);
+
+  for (const auto& c : all<content>())
+    ASSERT_TRUE(piece_of(c).cid == older.cid || ask<content>(domain_tree.content, remove_content{{}, c.id}));
+  pass(1);
+  ASSERT_EQ(get<piece>(newer.cid).state, piece_state::retired);
+  const auto last = piece_of(pack("last"));
+  ASSERT_FALSE(last.catalog.is_base());
+  EXPECT_EQ(review().retrievable.front().piece, newer.cid);
+  make_retrievable(last);
+  EXPECT_EQ(review().retrievable.back().piece, last.cid);
+  EXPECT_EQ(review().retrievable.front().piece, older.cid);
+  expect_chain_equals_store();
+}
+
 TEST_F(stored_catalog, a_plain_piece_is_followed_by_a_piece_that_waits_for_approval_with_one_alert) {
   options.archive.encrypt = false;
   options.pieces.approve_padding = true;
