@@ -9,6 +9,7 @@ import urllib.error
 
 from support.harness import Failure, check, weir
 from support.model.copies import commitment_of
+from support.model.home_costs import DESTROYED
 from support.model.home_promises import NAME, rule
 from support.model.home_setup import OVERSIZED, Crashed
 from support.model.home_source import LARGE, Tree, tree_of
@@ -128,7 +129,7 @@ class HomeRun(HomeUser):
     def await_replacement(self, piece: str, destroyed: pathlib.Path, edited: pathlib.Path | None) -> None:
         def is_replaced() -> bool:
             files = self.costs.rented().get(commitment_of(piece), [])
-            return len(files) >= COPIES and (destroyed not in files or destroyed.read_bytes()[:8] != b"\xff" * 8)
+            return len(files) >= COPIES and (destroyed not in files or not destroyed.read_bytes().startswith(DESTROYED))
 
         if edited:
             self.night(lambda: self.source.edit_page(edited))

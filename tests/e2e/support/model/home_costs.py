@@ -12,6 +12,7 @@ RUN_OVERHEAD = 64 << 10  # the name lists, the block offsets and a part of the c
 CATALOG_BASE = 256 << 10
 FRAMING = 1 / 32
 MAX_UNUSED = MIB // 2  # the bytes that a piece may keep rented, however little of it is in use
+DESTROYED = b"\xff" * 8  # the start of a file after a silent loss
 ZSTD_MAGIC = b"\x28\xb5\x2f\xfd"
 
 
@@ -21,7 +22,7 @@ def in_mib(size: float) -> str:
 
 class Costs:
     def __init__(self, home: Home) -> None:
-        self.home, self.warm = home, home.network.warm
+        self.home = home
         self.identities = home.cluster.folder / "identities.txt"
         self.identities.write_text(export_identities(home.api))
         self.sizes: dict[bytes, int] = {}  # of each piece that a provider ever had, by its commitment
@@ -54,7 +55,7 @@ class Costs:
         """Compares the bytes since the last call with what was allowed. Returns the figures, and whether they fit."""
         self.note_pieces()
         stored = sum(self.sizes.values()) - self.stored_before
-        uploaded = sum(int(provider["bytesReceived"]) for provider in self.warm.state()["providers"]) - self.uploaded_before
+        uploaded = self.home.uploaded_bytes() - self.uploaded_before
         fits = stored <= self.allowed and (self.may_upload_again or uploaded <= COPIES * self.allowed)
         figures = f"{in_mib(stored)} in new pieces and {in_mib(uploaded)} uploaded, for changes of at most {in_mib(self.allowed)}"
         self.stored_before, self.uploaded_before = self.stored_before + stored, self.uploaded_before + uploaded
@@ -66,7 +67,9 @@ class Costs:
     def used_bytes(self, path: pathlib.Path, files: list[bytes]) -> int:
         """Decrypts a piece, and counts the leaves that are in one of the files."""
         if path.name not in self.used:
-            plain = decrypt(path.read_bytes(), self.identities)
+            if (stored := path.read_bytes()).startswith(DESTROYED):
+                return 0
+            plain = decrypt(stored, self.identities)
             if plain.startswith(ZSTD_MAGIC):
                 plain = subprocess.run(["zstd", "-d"], input=plain, capture_output=True, check=True).stdout
             self.used[path.name] = sum(len(block) for block in raw_blocks(plain) if any(block[:64] in data for data in files))
@@ -82,7 +85,7 @@ class Costs:
             if len(paths) > COPIES:
                 found.append(f"{paths[0].name} has {len(paths)} copies")
             if (size := paths[0].stat().st_size) > MAX_UNUSED:
-                used = self.used_bytes(paths[0], files)
+                used = max(self.used_bytes(path, files) for path in paths)
                 if size - used > MAX_UNUSED and 8 * used < size:
                     found.append(f"{paths[0].name} rents {in_mib(size)} for {in_mib(used)}")
         return found

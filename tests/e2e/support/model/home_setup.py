@@ -29,6 +29,7 @@ SCALED = {"keep-free": "6MiB", "min-free": "1MiB"}
 # What the home guide passes to `weir recover`, and what the test needs. The catalog has to bring back the rest.
 AFTER_RECOVERY = ("keep-free", "min-free", "offload-early", "auto-deposit", "private-providers", "max-piece")
 IDLE_STEP = 12 * HOUR
+STEPS_PER_DOUBLING = 5  # the node asks a provider about a transfer by the clock, which the chain must not outrun
 MAX_CLOCK_LAG = 4 * DAY
 
 
@@ -162,6 +163,9 @@ class Home:
         return {(deal["piece"], deal["provider"], state) for state in ("intended", "proposed")
                 for deal in self.get(f"/deals?state={state}")["items"]}
 
+    def uploaded_bytes(self) -> int:
+        return sum(int(provider["bytesReceived"]) for provider in self.network.warm.state()["providers"])
+
     def await_packing_retries(self) -> None:
         """A packing that begins before the node has reached the chain is repeated after five real seconds."""
         def has_none() -> bool:
@@ -179,7 +183,7 @@ class Home:
 
     def passing(self, epochs: int, idle_step: int = IDLE_STEP) -> Iterator[None]:
         """Yields at each idle moment. Providers delete an upload after two hours, so steps are short while copies advance."""
-        end, pending, unchanged = self.now + epochs, set(), 0
+        end, pending, progress, unchanged = self.now + epochs, set(), None, 0
         while True:
             self.await_idle()
             if not pending:
@@ -188,9 +192,10 @@ class Home:
             yield
             if self.now >= end:
                 return
-            before, pending = pending, self.pending_copies()
-            unchanged = unchanged + 1 if pending == before else 0
-            self.network.advance(min(end - self.now, idle_step, 2 << unchanged // 2 if pending else idle_step))
+            pending = self.pending_copies()
+            before, progress = progress, pending and (pending, self.uploaded_bytes())
+            unchanged = unchanged + 1 if progress == before else 0
+            self.network.advance(min(end - self.now, idle_step, 2 << unchanged // STEPS_PER_DOUBLING if pending else idle_step))
 
     def until(self, probe: Callable[[], Any], what: str, within: int, idle_step: int = IDLE_STEP) -> Any:
         """The node has `within` epochs, and after that the real time that its timers may need."""
