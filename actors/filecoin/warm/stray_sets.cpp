@@ -77,6 +77,9 @@ private:
     for (const auto& d : deals_for(old.content, present))
       if (is_good(d.state) && d.uuid != old.uuid)
         wanted.exclude.push_back(d.provider);
+    for (const auto& d : present)
+      if (grade(d).has(doubt::wrong_bytes)) // the provider would add its damaged file again
+        wanted.exclude.push_back(d.provider);
     const auto chosen = sets_.choose(wanted, is_indexed).chosen;
     if (chosen.empty() || shares_domain(chosen[0], holders, old.provider))
       return false;

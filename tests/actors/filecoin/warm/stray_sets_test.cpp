@@ -101,6 +101,17 @@ TEST_F(warm_stray_sets, nothing_moves_to_a_provider_that_has_missed_a_proof_or_i
   EXPECT_TRUE(plan().empty());
 }
 
+TEST_F(warm_stray_sets, nothing_moves_back_to_a_provider_that_has_returned_wrong_bytes_of_the_piece) {
+  auto removed = add_copy(2, deal_state::expired);
+  removed.written_off = true;
+  removed.check_problem = {errc::unreachable, "down"};
+  save(removed);
+  EXPECT_EQ(plan().size(), 1U);
+  removed.check_problem = {errc::corrupt, "wrong bytes"};
+  save(removed);
+  EXPECT_TRUE(plan().empty());
+}
+
 TEST_F(warm_stray_sets, a_set_stays_whole_if_one_of_its_pieces_needs_it) {
   held = piece_number(2);
   held.copies = 3;

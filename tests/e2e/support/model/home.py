@@ -30,6 +30,7 @@ STRETCH_POINTS = ("stretch.before_commit", "stretch.after_commit", "stretch.befo
 
 class HomeRun(HomeUser):
     """`run` shuffles the events, each of which has at least one night."""
+    faulty_provider = ""  # the one that alone has had a silent loss
 
     def ordinary_day(self) -> None:
         end = self.home.now + DAY
@@ -91,7 +92,11 @@ class HomeRun(HomeUser):
             self.home.until(lambda: self.home.get(f"/collections/{NAME}")["verdict"] != "safe", "another verdict", SAFE_TIME)
         self.night(lambda: self.source.edit_page(path))
         self.pass_time(DAY)
-        self.promises.check_all_clear()
+        # A lost piece is needed until its files have all their copies elsewhere. And the node forgets a provider's earlier
+        # failure only after ten real seconds of uptime, which it seldom has here.
+        states = {piece["state"] for piece in self.home.api.everything("/api/v1/pieces") if piece["cid"] in self.promises.destroyed}
+        if states <= {"retired"} and provider != self.faulty_provider:
+            self.promises.check_all_clear()
         if self.random.random() < 0.7:
             self.log(f"{provider} is back")
             self.home.network.warm.set(provider, offline="off", silent="off")
@@ -123,6 +128,7 @@ class HomeRun(HomeUser):
             self.costs.allow(sum(content["size"] for content in contents))
             self.store_again(path if is_edited else None)
         else:
+            self.faulty_provider = files[0].parts[-3]
             self.await_replacement(piece, files[0], path if is_edited else None)
         self.settle()
 
