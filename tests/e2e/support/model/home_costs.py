@@ -22,7 +22,7 @@ def in_mib(size: float) -> str:
 
 class Costs:
     def __init__(self, home: Home) -> None:
-        self.home = home
+        self.home, self.warm = home, home.network.warm
         self.identities = home.cluster.folder / "identities.txt"
         self.identities.write_text(export_identities(home.api))
         self.sizes: dict[bytes, int] = {}  # of each piece that a provider ever had, by its commitment
@@ -55,7 +55,7 @@ class Costs:
         """Compares the bytes since the last call with what was allowed. Returns the figures, and whether they fit."""
         self.note_pieces()
         stored = sum(self.sizes.values()) - self.stored_before
-        uploaded = self.home.uploaded_bytes() - self.uploaded_before
+        uploaded = sum(int(provider["bytesReceived"]) for provider in self.warm.state()["providers"]) - self.uploaded_before
         fits = stored <= self.allowed and (self.may_upload_again or uploaded <= COPIES * self.allowed)
         figures = f"{in_mib(stored)} in new pieces and {in_mib(uploaded)} uploaded, for changes of at most {in_mib(self.allowed)}"
         self.stored_before, self.uploaded_before = self.stored_before + stored, self.uploaded_before + uploaded

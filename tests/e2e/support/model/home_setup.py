@@ -29,7 +29,7 @@ SCALED = {"keep-free": "6MiB", "min-free": "1MiB"}
 # What the home guide passes to `weir recover`, and what the test needs. The catalog has to bring back the rest.
 AFTER_RECOVERY = ("keep-free", "min-free", "offload-early", "auto-deposit", "private-providers", "max-piece")
 IDLE_STEP = 12 * HOUR
-STEPS_PER_DOUBLING = 5  # the node asks a provider about a transfer by the clock, which the chain must not outrun
+UPLOAD_LIFE = 2 * HOUR  # a provider deletes an upload that is not added by then
 MAX_CLOCK_LAG = 4 * DAY
 
 
@@ -56,6 +56,7 @@ class Home:
     def __init__(self, cluster: Cluster, setup: HomeSetup, monitor: Monitor, disk: pathlib.Path) -> None:
         self.cluster, self.setup, self.monitor, self.disk = cluster, setup, monitor, disk
         self.network, self.clock_offset, self.generation = Network(cluster), 0, 0
+        self.last_step, self.has_outrun_copies = 0, False
         made, self.settings = run_init(cluster.folder / "config", disk / "node0", "--network", "calibration", "--chain", self.network.rpc,
                                        "--yes", "--budget", "5000USDFC", "--auto-deposit", "--set", "require-token=false")
         check(self.settings["offload-early"] and SCALED.keys() <= self.settings.keys(), f"weir init has written {self.settings}")
@@ -163,8 +164,10 @@ class Home:
         return {(deal["piece"], deal["provider"], state) for state in ("intended", "proposed")
                 for deal in self.get(f"/deals?state={state}")["items"]}
 
-    def uploaded_bytes(self) -> int:
-        return sum(int(provider["bytesReceived"]) for provider in self.network.warm.state()["providers"])
+    def await_outrun_copies(self) -> None:
+        """Uploads that began during a long step were deleted in it. The node finds that out by timers that follow the clock."""
+        eventually(lambda: self.network.advance(1) or self.await_idle() or not self.pending_copies(), "the copies", interval=0.1)
+        self.has_outrun_copies = False
 
     def await_packing_retries(self) -> None:
         """A packing that begins before the node has reached the chain is repeated after five real seconds."""
@@ -182,8 +185,8 @@ class Home:
             self.await_idle()
 
     def passing(self, epochs: int, idle_step: int = IDLE_STEP) -> Iterator[None]:
-        """Yields at each idle moment. Providers delete an upload after two hours, so steps are short while copies advance."""
-        end, pending, progress, unchanged = self.now + epochs, set(), None, 0
+        """Yields at each idle moment. Steps are short while copies advance."""
+        end, pending, unchanged = self.now + epochs, set(), 0
         while True:
             self.await_idle()
             if not pending:
@@ -192,10 +195,11 @@ class Home:
             yield
             if self.now >= end:
                 return
-            pending = self.pending_copies()
-            before, progress = progress, pending and (pending, self.uploaded_bytes())
-            unchanged = unchanged + 1 if progress == before else 0
-            self.network.advance(min(end - self.now, idle_step, 2 << unchanged // STEPS_PER_DOUBLING if pending else idle_step))
+            before, pending = pending, self.pending_copies()
+            self.has_outrun_copies = bool(pending) and (self.has_outrun_copies or (not before and self.last_step > UPLOAD_LIFE))
+            unchanged = unchanged + 1 if pending == before else 0
+            self.last_step = min(end - self.now, idle_step, 2 << unchanged // 2 if pending else idle_step)
+            self.network.advance(self.last_step)
 
     def until(self, probe: Callable[[], Any], what: str, within: int, idle_step: int = IDLE_STEP) -> Any:
         """The node has `within` epochs, and after that the real time that its timers may need."""

@@ -94,6 +94,10 @@ class HomeUser:
                     self.log(f"a drill returns night {self.promises.drill()}")
         overdue = [number for number, night in enumerate(self.nights)
                    if number > max(self.promises.safe, self.pruned) and self.home.now > max(night.epoch, self.calm_since) + SAFE_TIME]
+        if overdue and not self.trouble and self.home.has_outrun_copies:
+            self.log("a step has outrun uploads")
+            self.home.await_outrun_copies()
+            self.calm_since, self.costs.may_upload_again, overdue = self.home.now, True, []
         check(self.trouble or not overdue, f"no progress: the nights {overdue} are not safe after {SAFE_TIME // DAY} days")
         return safe == len(self.nights) - 1
 
@@ -102,9 +106,9 @@ class HomeUser:
             self.read_status()
 
     def await_safe(self) -> None:
-        """No further run helps."""
+        """No further run helps. Without trouble, `read_status` has an earlier deadline."""
         with rule("no progress"):
-            self.home.until(self.read_status, "the last night to be safe", REPAIR_TIME if self.trouble else SAFE_TIME)
+            self.home.until(self.read_status, "the last night to be safe", REPAIR_TIME)
 
     def settle(self) -> set[str]:
         """Everything becomes safe, and has cost what changed. Returns the CIDs of the safe versions."""
