@@ -295,7 +295,11 @@ struct replication_pass : pass_context {
     if (is_final && !memory.unseen_pieces.empty())
       return problem{errc::not_found, "No CAR has the allowed piece " + memory.unseen_pieces.begin()->text() + "."};
     const auto newest = std::ranges::max_element(memory.waiting, {}, [](const auto& car) { return car.second.first; });
-    return newest == memory.waiting.end() ? problem{} : newest->second.second;
+    if (newest != memory.waiting.end())
+      return newest->second.second;
+    if (set && set->value.state == dataset_state::active && set->value.problem.code == errc::disk_full)
+      return problem{errc::disk_full, "The preparation waits. " + set->value.problem.message};
+    return problem{};
   }
 
   status sum_up() {

@@ -1,5 +1,6 @@
 // The service `replications`, and those on the leader that follow its records.
 #include "actors/datasets/replication/replication_requests.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
 namespace weir::test {
@@ -64,6 +65,25 @@ TEST_F(replication_services, the_terms_of_cars_follow_the_replication_across_a_r
   EXPECT_EQ(open_contents(), 0U);
   ASSERT_TRUE(request(remove_replication_request{{"set"}}));
   EXPECT_TRUE(all<replication>().empty());
+}
+
+TEST_F(replication_services, a_preparation_that_waits_on_a_full_disk_is_the_problem_of_its_replication) {
+  options.prep_workers = 0;
+  start();
+  const auto id = prepare("set", 1000).id;
+  ASSERT_TRUE(request(of("set")));
+  const auto problem_after = [&](errc code) {
+    const auto before = *records->snapshot()->get<dataset>(id);
+    auto after = before.value;
+    after.problem = {code, "No room."};
+    transaction_builder t;
+    update_dataset(before, after, event_kind::dataset_progress, t);
+    EXPECT_TRUE(ask<committed_ptr>(gate, atom::commit_v, t.take()));
+    pass(1);
+    return all<replication>().at(0).problem.code;
+  };
+  EXPECT_EQ(problem_after(errc::disk_full), errc::disk_full);
+  EXPECT_EQ(problem_after(errc::overloaded), errc::none);
 }
 
 TEST_F(replication_services, users_are_kept_to_their_own_data_and_rights) {

@@ -58,12 +58,12 @@ class LastingFaultsRun(YearsRun):
         return super().add(way, data, storage, **fields)
 
     def scan_on_full_disk(self, storage: str) -> None:
-        """A scan is not refused, but can wait for room. That needs a condition, and then the alarm. The owner removes it afterwards."""
+        """A scan is not refused, but can wait for room. A condition or its replication says so, and the alarm follows."""
         def is_done_or_reported() -> bool:
-            conditions = self.site.api.get("/api/v1/conditions")["items"]
+            causes = [each for kind in ("conditions", "replications") for each in self.site.api.get(f"/api/v1/{kind}")["items"]]
             found = self.site.api.get(route)
             return found["state"] == "completed" or all(any(each["problem"]["code"] in NO_ROOM for each in listed)
-                                                        for listed in ([found], conditions))
+                                                        for listed in ([found], causes))
 
         data_set = DataSet(f"set-{next(self.names)}", storage, no_store=False)
         route, folder = f"/api/v1/datasets/{data_set.name}", self.site.folder / "sources" / data_set.name
