@@ -101,7 +101,7 @@ class HomeRun(HomeUser):
             self.log(f"{provider} is back")
             self.home.network.warm.set(provider, offline="off", silent="off")
         else:
-            self.costs.may_upload_again = True
+            self.costs.may_upload_again, self.has_replaced_copies = True, True
         self.settle()
 
     def silent_loss(self) -> None:
@@ -193,6 +193,10 @@ class HomeRun(HomeUser):
         self.source.begin_day()
         restored, later = tree_of(self.source.top), [night.tree for night in self.nights[math.floor(number) + 1:]]
         replaced = {path: file for path, file in restored.items() if any(tree.get(path) != file for tree in later)}
+        refilled = {path for tree in later for path, file in tree.items() if file}
+        for folder in sorted((path for path, file in restored.items() if not file), reverse=True):
+            if any(path.startswith(f"{folder}/") for path in refilled) and not any((self.source.top / folder).iterdir()):
+                (self.source.top / folder).rmdir()  # a run would take it for a disk that is not mounted
         self.costs.allow(self.source.cost(replaced, {}))  # the files of later nights can be the present ones
         weir(self.home.api, "resume")
         self.calm_since = self.home.now

@@ -18,6 +18,7 @@ from support.values import MIB, Json
 SAFE_TIME = 4 * DAY
 RUN_TIME = 20 * DAY  # a file in stretches waits for room several times
 REPAIR_TIME = 21 * DAY  # a copy is replaced when it has failed for a week
+REPLACEMENT_GAP = 30 * DAY  # between two replacements of a piece's copies
 
 
 class HomeUser:
@@ -32,7 +33,7 @@ class HomeUser:
         self.nights = self.promises.nights
         self.earlier_runs = 0  # of the job, before the run that was last requested
         self.trouble = ""  # of providers; while there is one, the deadline for a safe run does not apply
-        self.calm_since = 0
+        self.calm_since, self.has_replaced_copies = 0, False
         self.pruned = -1  # the newest night that may have lost a version to the user, and then never becomes safe
         self.history: list[str] = []
         self.violations: list[str] = []
@@ -108,7 +109,7 @@ class HomeUser:
     def await_safe(self) -> None:
         """No further run helps. Without trouble, `read_status` has an earlier deadline."""
         with rule("no progress"):
-            self.home.until(self.read_status, "the last night to be safe", REPAIR_TIME)
+            self.home.until(self.read_status, "the last night to be safe", REPAIR_TIME + self.has_replaced_copies * REPLACEMENT_GAP)
 
     def settle(self) -> set[str]:
         """Everything becomes safe, and has cost what changed. Returns the CIDs of the safe versions."""
