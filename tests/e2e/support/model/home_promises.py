@@ -123,6 +123,12 @@ class Promises:
             check(is_right and self.files.setdefault(version["cid"], found) == found, f"{version} has other bytes")
             self.read.add(key)
 
+    def needed_pieces(self, content: Json) -> list[str]:
+        """While a content moves, the piece that it has left stands in for a new one that is not placed yet."""
+        places = self.home.get(f"/contents/{content['id']}")["placements"] if len(content["pieces"]) > 1 else []
+        is_moving = any(place["part"] == OLD_PART for place in places)
+        return [piece for piece in content["pieces"] if not is_moving or self.home.get(f"/pieces/{piece}")["state"] != "built"]
+
     def check_versions(self, is_calm: bool) -> set[str]:
         """No version is safe and unreadable, and none is in trouble without a cause. Returns the CIDs of the safe ones."""
         safe = set()
@@ -130,7 +136,7 @@ class Promises:
             if content["verdict"] == "safe":
                 check(not self.is_damaged(content), f"{version} is safe without one of its pieces: {content['pieces']}")
                 self.check_bytes(version, content)
-                safe.add((version["cid"], *content["pieces"]))
+                safe.add((version["cid"], *self.needed_pieces(content)))
             elif is_calm and not self.destroyed:
                 check(content["verdict"] == "in-progress", f"{version} has the problem {content['problem']}")
         rented = self.costs.rented()
