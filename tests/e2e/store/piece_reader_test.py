@@ -234,8 +234,9 @@ def a_restore_continues_the_file_of_an_earlier_one(folder: pathlib.Path) -> None
         await_checks(s.api)
         for left, max_bytes in ((intact[:2 * MIB + 5], 2 * MIB), (bytes(2 * MIB), 5 * MIB)):  # a power cut can leave zeros
             s.offload(s.file)
-            s.node.restart()
+            s.node.process.stop()  # a running node prunes an empty file that none of its downloads owns
             pack.with_name(pack.name + ".fetch.part").write_bytes(left)
+            s.node.restart()
             weir(s.api, "restore", s.file["id"])
             check(pack.read_bytes() == intact, "the piece differs")
             check(s.node.chain.provider_bytes() < max_bytes, f"{s.node.chain.provider_bytes()} bytes were downloaded")
