@@ -402,14 +402,14 @@ result<transaction_builder> record_index(const domain& d, const records::reader&
   return t;
 }
 
-/// No other task of the data set runs during the index step.
+/// No other task of the data set runs during the index step, but a CAR may be generated again for a deal.
 void task_runner::remove_other_lists(const std::vector<catalog_car>& cars) const {
   std::set<fs::path> needed;
   for (const auto& car : cars)
     needed.insert(list_path(lists_, car.manifest));
   std::error_code code;
   for (fs::directory_iterator it{lists_, code}, end; !code && it != end; it.increment(code))
-    if (!needed.contains(it->path()))
+    if (!needed.contains(it->path()) && !is_list_being_written(it->path()))
       (void)remove_file(it->path());
 }
 

@@ -17,6 +17,11 @@ constexpr std::size_t max_encoded_entry = 16 << 10; ///< two paths, a link's tar
 
 constexpr std::uint64_t dropped_flag = 1, known_by_ctime_flag = 2;
 
+const std::string& temporary_list_prefix() {
+  static const auto prefix = make_uuid() + ".";
+  return prefix;
+}
+
 cid list_cid(hash_stream& hash) {
   return cid::v1(codec::raw, hash_code::sha2_256, hash.finish().view());
 }
@@ -104,8 +109,12 @@ std::filesystem::path list_path(const std::filesystem::path& folder, const cid& 
   return folder / (id.text() + ".list");
 }
 
+bool is_list_being_written(const std::filesystem::path& file) {
+  return file.filename().string().starts_with(temporary_list_prefix());
+}
+
 result<std::unique_ptr<list_writer>> list_writer::create(const std::filesystem::path& folder) {
-  auto path = folder / (make_uuid() + ".part");
+  auto path = folder / (temporary_list_prefix() + make_uuid() + ".part");
   WEIR_TRY(auto hash, hash_stream::create(hash_code::sha2_256));
   WEIR_TRY(auto file, open_descriptor(path, O_WRONLY | O_CREAT | O_EXCL, 0600));
   return std::make_unique<list_writer>(std::move(path), std::move(file), std::move(hash));

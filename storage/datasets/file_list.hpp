@@ -73,6 +73,8 @@ std::string encode_entry(const list_entry& entry);
 result<list_entry> decode_entry(std::string_view data);
 
 std::filesystem::path list_path(const std::filesystem::path& folder, const cid& id);
+/// Whether it is the temporary file of a `list_writer` of this process, which removes the file itself.
+bool is_list_being_written(const std::filesystem::path& file);
 
 class list_writer {
 public:

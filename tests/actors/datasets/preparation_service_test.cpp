@@ -3,6 +3,7 @@
 #include "actors/datasets/step_planner.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/store/checks/probe.hpp"
+#include "storage/datasets/file_list.hpp"
 #include "tests/actors/datasets/dataset_fixture.hpp"
 
 namespace weir::test {
@@ -22,6 +23,19 @@ TEST_F(dataset_service, prepares_a_folder_and_rescans_it) {
   ASSERT_TRUE(request(rescan_dataset_request{{"set"}}));
   EXPECT_EQ(get<dataset>(set.id).files, 2U);
   EXPECT_NE(get<dataset>(set.id).index, set.index);
+}
+
+TEST_F(dataset_service, an_index_step_keeps_the_manifest_of_a_car_that_is_being_generated_again) {
+  start();
+  const auto lists = dir / "datasets" / prepare("set", 1000).id;
+  const auto manifest = list_writer::create(lists);
+  ASSERT_TRUE(manifest);
+  const auto of_killed_node = lists / (make_uuid() + ".part");
+  std::ofstream{of_killed_node} << "unfinished";
+  std::ofstream{sources / "set" / "later"} << "later";
+  ASSERT_TRUE(request(rescan_dataset_request{{"set"}}));
+  EXPECT_FALSE(std::filesystem::exists(of_killed_node));
+  EXPECT_TRUE((*manifest)->finish());
 }
 
 TEST_F(dataset_service, refuses_bad_requests_and_other_owners) {
