@@ -150,14 +150,15 @@ class Institute:
         if leader.name != CORES[-1] or not options:
             check(self.sent()[leader.name] > sent_with_chain + MIB, "the member without a chain has stopped serving")
 
-    def check_outcome(self) -> None:
+    def check_outcome(self, max_share: float) -> None:
         files = [path for path in self.source.rglob("*") if path.is_file()]
         made, done, sent = self.api.get("/api/v1/datasets/survey"), self.replication(), self.sent()
         check((made["state"], made["files"], made["skipped"]) == ("completed", len(files), 0), f"{made}")
         check(done["problem"]["code"] == "none" and done["activeDeals"] == done["total"], f"{done}")
-        check(sum(sent.values()) >= DATA and max(sent.values()) <= 0.6 * sum(sent.values()), f"the members have sent {sent} bytes")
+        check(sum(sent.values()) >= DATA and max(sent.values()) <= max_share * sum(sent.values()), f"the members have sent {sent} bytes")
         full = [line for member in self.cores for line in member.log.read_text().splitlines() if "No space left" in line]
         check(not full and self.least_free > 0, f"a disk was full: {full[:3]}")
+        same(self.api.get("/api/v1/events?kind=content.lost&from=1")["items"], [])
         for path in random.Random(2).sample(sorted(files), 8):
             read = self.api.request("GET", f"/api/v1/datasets/survey/data/{path.relative_to(self.source)}?from=provider", raw=True)
             check(read == path.read_bytes(), f"{path} differs")
@@ -195,11 +196,11 @@ class Institute:
         same(survey.alarms(), [])
 
 
-def rehearse(folder: pathlib.Path, *options: str) -> None:
+def rehearse(folder: pathlib.Path, *options: str, max_share: float = 0.6) -> None:
     with contextlib.ExitStack() as stack, PublicCluster(folder, "--metric-interval", "500ms") as cluster:
         institute = Institute(cluster, stack)
         institute.replicate(*options)
-        institute.check_outcome()
+        institute.check_outcome(max_share)
 
 
 def stored_cars_pass_through_small_disks(folder: pathlib.Path) -> None:
@@ -207,7 +208,7 @@ def stored_cars_pass_through_small_disks(folder: pathlib.Path) -> None:
 
 
 def cars_are_generated_by_the_members_that_serve_them(folder: pathlib.Path) -> None:
-    rehearse(folder, "--no-store")
+    rehearse(folder, "--no-store", max_share=0.75)  # only two members see the source, and their disks are unequal
 
 
 def rehearse_nights(folder: pathlib.Path, storage: str) -> None:
