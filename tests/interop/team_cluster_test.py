@@ -30,7 +30,7 @@ from team_site import install_browser_driver
 DAY = 86400
 USDFC = 10**18
 REPORT = "The report of the quarter"
-POLICY = {"budget": "1attoFIL/30d", "warm-budget": "5 USDFC", "auto-deposit": "true", "require-token": "true"}
+POLICY = {"budget": "1attoFIL/30d", "warm-budget": "5 USDFC", "ffs-first-funds": "0FIL", "auto-deposit": "true", "require-token": "true"}
 
 
 class Colleague(NamedTuple):
@@ -63,7 +63,7 @@ def founds_the_cluster(team: Team) -> str:
     first.start()
     first.stop()
     text, count = re.subn(rf"(?m)^({'|'.join(POLICY)}) = .*\n", "", first.config.read_text())  # as docs/cluster.md advises
-    same(count, 3)
+    same(count, 4)
     first.config.write_text(text)
     first.start()
     for name in ("second", "third"):

@@ -26,22 +26,30 @@ const abi = [
   ...Abis.providerIdSet, ...viem.parseAbi(['function terminateService(uint256, bytes)']),
 ]
 
-/** A JSON-RPC server that decodes each call with the SDK's ABI, and encodes the value in `results` with it. */
-async function serveContracts(results) {
+/** Weir asks for the head before it reads a contract, and then names the tipset before that one. */
+const filecoinResults = {
+  'Filecoin.StateNetworkName': 'calibrationnet',
+  'Filecoin.ChainHead': { Height: 2, Cids: [{ '/': pieces[0] }], Blocks: [{ Timestamp: 0 }] },
+}
+
+/** A JSON-RPC server that leaves the Ethereum methods to `answer`. */
+async function serveChain(answer) {
   const server = createServer(async (request, response) => {
     const { id, method, params } = JSON.parse(Buffer.concat(await request.toArray()))
-    let result = viem.toHex(method === 'eth_chainId' ? chainId : huge)
-    if (method === 'eth_call') {
-      const item = abi.find((x) => x.type === 'function' && params[0].data.startsWith(viem.toFunctionSelector(x)))
-      const { args = [] } = viem.decodeFunctionData({ abi: [item], data: params[0].data })
-      const [contract, expected, value] = results[item.name]
-      assert.deepEqual([viem.getAddress(params[0].to), args], [contract, expected], item.name)
-      result = viem.encodeFunctionResult({ abi: [item], result: value })
-    }
-    response.end(JSON.stringify({ jsonrpc: '2.0', id, result }))
+    response.end(JSON.stringify({ jsonrpc: '2.0', id, result: filecoinResults[method] ?? await answer({ method, params }) }))
   }).listen(0, '127.0.0.1')
   await once(server, 'listening')
   return `http://127.0.0.1:${server.address().port}/`
+}
+
+/** Decodes each call with the SDK's ABI, and encodes the value in `results` with it. */
+function answerAsContracts({ method, params }) {
+  if (method !== 'eth_call') return viem.toHex(method === 'eth_chainId' ? chainId : huge)
+  const item = abi.find((x) => x.type === 'function' && params[0].data.startsWith(viem.toFunctionSelector(x)))
+  const { args = [] } = viem.decodeFunctionData({ abi: [item], data: params[0].data })
+  const [contract, expected, value] = results[item.name]
+  assert.deepEqual([viem.getAddress(params[0].to), args], [contract, expected], item.name)
+  return viem.encodeFunctionResult({ abi: [item], result: value })
 }
 
 const capabilities = { serviceURL: 'https://sp.example/', minPieceSizeInBytes: 1024, maxPieceSizeInBytes: huge, ipniIpfs: 1 }
@@ -128,7 +136,8 @@ async function reads(weir) {
 
 async function anvilAccepts() {
   const url = await startAnvil(anvil, ['--chain-id', String(chainId), '--mnemonic', words])
-  const [weir, chain] = [startDriver(program, url), viem.createPublicClient({ transport: viem.http(url), pollingInterval: 50 })]
+  const chain = viem.createPublicClient({ transport: viem.http(url), pollingInterval: 50 })
+  const weir = startDriver(program, await serveChain(chain.request))
   for (const [nonce, size] of [0, 1, 56, 70_000].entries()) {
     const data = viem.toHex(numbered(size))
     const raw = await weir('transaction', { words, chainId, nonce, to: payee, value: 10n ** 18n, data, gas: 5_000_000, feeCap: 10n ** 10n, premium: 1 })
@@ -143,7 +152,7 @@ async function anvilAccepts() {
 if (mode === 'anvil') {
   await anvilAccepts()
 } else {
-  const weir = startDriver(program, await serveContracts(results))
+  const weir = startDriver(program, await serveChain(answerAsContracts))
   for (const part of [hashesAndTransactions, permissions, calls, reads]) await part(weir)
 }
 process.exit(0)
