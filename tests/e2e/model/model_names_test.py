@@ -192,8 +192,19 @@ class NamesRun(Run):
             return done.returncode == 0
         self.time.until(is_verified, f"{source.name} to be verified", DAY)
 
+    def await_stored_catalog(self) -> None:
+        """`verify` can pass through name lists and indexes, which have no tokens and no names of data sets."""
+        wanted = self.site.api.get("/api/v1/node")["revision"]
+        self.site.api.post("/api/v1/catalog/write")
+
+        def is_stored() -> bool:
+            catalog = self.site.api.get("/api/v1/catalog")
+            return catalog["upToDate"] or catalog["revision"] >= wanted
+        self.time.until(is_stored, "the catalog to be stored", DAY)
+
     def lose_node(self) -> None:
         self.write_catalog()
+        self.await_stored_catalog()
         cluster, name = self.site.cluster, next(self.names).replace("file", "node")
         lose(cluster)
         recover(cluster, self.words, "--data", self.site.folder / name)
