@@ -83,10 +83,11 @@ class LastingFaultsRun(YearsRun):
         try:
             store()
         except urllib.error.HTTPError as refusal:
-            is_kubo_error = refusal.code == 500 and "/api/v0/" in refusal.url  # Kubo's RPC has one status for all errors
+            is_kubo = "/api/v0/" in refusal.url
+            is_kubo_error = is_kubo and refusal.code == 500  # Kubo's RPC has one status for most errors
             if not self.cluster.setup.has_small_disk or not (refusal.code in (503, 507) or is_kubo_error):
                 raise
-            self.properties.detail = json.load(refusal)["Message" if is_kubo_error else "detail"]
+            self.properties.detail = json.load(refusal)["Message" if is_kubo else "detail"]
             check(not is_kubo_error or "The node's disk" in self.properties.detail, self.properties.detail)
         except NoRoom as refusal:
             check(self.cluster.setup.has_small_disk, refusal)

@@ -10,7 +10,7 @@ from collections.abc import Callable, Iterator
 from support.harness import Failure, check
 from support.model.copies import Copies, Copy
 from support.model.lasting_ways import COPIES, LastingItem, Version
-from support.model.timeline import DAY, HOUR, OLD_RELEASE, Timeline
+from support.model.timeline import DAY, FINALITY, HOUR, OLD_RELEASE, Timeline
 
 NOTICE = 14 * DAY
 FIRST_WARNING = 61 * DAY  # `warm.problem` comes 60 days before the rent ends
@@ -186,7 +186,8 @@ class Properties:
 
         can_know = self.time.has_chain or self.time.clock_error >= 0
         if item.way.has_deals and can_know and not kept_until(item.copies):
-            self.expect("safe without deals" + ("" if self.time.has_chain else " or chain"), item, is_not_safe, "another verdict")
+            rule = "safe without deals" + ("" if self.time.has_chain else " or chain")
+            self.expect(rule, item, is_not_safe, "another verdict", FINALITY + HOUR)  # the end of a market deal counts once it is final
 
     def check(self) -> None:
         self.observe()

@@ -8,7 +8,7 @@ from support.harness import Api, Process, check
 from support.model.site import Site
 from support.polling import eventually
 
-EPOCH_SECONDS, HOUR, DAY = 30, 120, 2880
+EPOCH_SECONDS, HOUR, FINALITY, DAY = 30, 120, 900, 2880
 # The most that the node counts for the time between two heads, when it measures how long a provider has failed
 MAX_STEP = 3 * DAY
 LOOK_BACK = 2000  # of the gateway in the profile `real`
