@@ -18,6 +18,7 @@ struct replication;
 struct release_decision {
   std::optional<release_permit> permit{};
   std::string held_because{}; ///< empty unless the release is held back
+  bool needs_check = false;   ///< only a new retrieval check is missing, which the caller should request
 };
 
 struct deal_policy;

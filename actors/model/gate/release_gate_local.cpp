@@ -26,6 +26,9 @@ namespace {
 /// The most verified copies that the release of a local copy needs. A content that has one copy needs only that.
 constexpr std::uint32_t max_verified_copies = 2;
 
+/// Providers may have stopped serving since a scheduled check. This is longer than the evictor's hourly retry.
+constexpr epoch_delta max_offload_check_age = epochs_per_day / 12;
+
 constexpr const char* chain_not_current = "The node has no current view of the chain, so its deals are no evidence.";
 
 bool is_given_up(const content& c) {
@@ -81,6 +84,14 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
     return "The node has not read a recent proof of its warm copies.";
   return std::to_string(verified.size()) + " of the " + std::to_string(need.copies)
          + " copies that it needs have recently passed a retrieval check.";
+}
+
+/// Whether the deals suffice only with the retrieval checks that are too old for an offload.
+bool relies_on_old_check(std::vector<deal> deals, const remote_need& need, epoch now) {
+  const auto is_old = [now](const deal& d) {
+    return is_verified_copy(d, now) && now - d.checked_at > max_offload_check_age;
+  };
+  return std::erase_if(deals, is_old) != 0 && !missing_evidence(deals, need, now).empty();
 }
 
 status check_early_copy(const records::reader& state, const deal& d, epoch now, first_check check) {
@@ -196,7 +207,13 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   if (missing.empty()) {
     WEIR_TRY(missing, find_unread_twins(state_, piece_id, now, twins_));
   }
-  return missing.empty() ? allow("piece", name, reason) : hold("piece", name, std::move(missing));
+  if (!missing.empty())
+    return hold("piece", name, std::move(missing));
+  if (!p->value.local || !relies_on_old_check(deals, need, now))
+    return allow("piece", name, reason);
+  auto decision = hold("piece", name, "It waits for a new retrieval check of its copies.");
+  decision.needs_check = true;
+  return decision;
 }
 
 // The source is the evidence and the deals are not, so the view of the chain need not be current.

@@ -33,10 +33,11 @@ enum step : std::uint8_t { shelve = 1, drop = 2, drop_sparse = 4, check_holders 
 
 std::vector<event_kind> evictor::watched_events() {
   using enum event_kind;
-  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued, content_active,
-          content_changed,   piece_built,     piece_restored, piece_retired,    piece_placed,     deal_activated,
-          deal_active,       deal_failed,     deal_rejected,  deal_slashed,     deal_expired,     deal_checked,
-          job_done,          job_failed,      job_cancelled,  member_removed,   replica_stored,   warm_set_changed};
+  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued,
+          content_active,    content_changed, piece_built,    piece_restored,   piece_retired,
+          piece_placed,      deal_activated,  deal_active,    deal_failed,      deal_rejected,
+          deal_slashed,      deal_expired,    deal_checked,   job_done,         job_failed,
+          job_cancelled,     member_removed,  replica_stored, warm_set_changed, piece_offloaded};
 }
 
 void evictor::start() {
@@ -92,7 +93,8 @@ void evictor::on_event(const event& e) {
   using enum event_kind;
   if (!is_ready_)
     return;
-  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed)
+  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed
+      || e.kind == piece_offloaded)
     ++evidence_events_;
   if (env().cluster
       && (e.kind == piece_retired
@@ -111,6 +113,8 @@ void evictor::on_event(const event& e) {
     mark_piece(cid_of(e.subject), shelve);
   else if (e.kind == piece_retired || e.kind == piece_placed)
     mark_piece(cid_of(e.subject), drop_sparse);
+  else if (e.kind == piece_offloaded) // another member may have recorded it
+    retry_if_held(cid_of(e.subject));
   else if (e.kind == warm_set_changed) // it may have a new proof
     retry_held();
   else if (e.kind == member_removed)
@@ -119,6 +123,16 @@ void evictor::on_event(const event& e) {
     on_job_ended(cid_of(fact_of(e, "cid")));
   else if (const auto id = cid_of(fact_of(e, "piece")); e.kind != deal_checked || held_pieces_.contains(id))
     mark_piece(id, drop_sparse);
+}
+
+void evictor::on_check_passed(const cid& piece_id) {
+  ++evidence_events_;
+  retry_if_held(piece_id);
+}
+
+void evictor::retry_if_held(const cid& piece_id) {
+  if (held_pieces_.contains(piece_id))
+    mark_piece(piece_id, drop_sparse);
 }
 
 /// They may be waiting for copies of the piece that has replaced them.
@@ -188,6 +202,7 @@ void evictor::on_twins_read(const cid& subject) {
 void evictor::retry_held() {
   twins_.forget_failures();
   downloads_.clear();
+  checks_.clear();
   if (!held_sets_.empty())
     mark(all_sets); // the member that stood for a group may have left it
   for (const auto& id : std::exchange(held_sets_, {}))
@@ -286,8 +301,10 @@ task<nothing> evictor::pass_over_piece(cid id) {
     source_reads_.erase(id);
   twins_.request(id, std::move(pass->twins.unread));
   if (!pass->twins.read.empty() && parts_.shelf->has_file(id)
-      && !parts_.newest()->get<piece>(id).value_or({}).value.local)
-    twins_.keep_evidence(id, std::move(pass->twins.read));  // a reader delays the deletion
+      && (pass->needs_check || !parts_.newest()->get<piece>(id).value_or({}).value.local))
+    twins_.keep_evidence(id, std::move(pass->twins.read)); // the check or a reader delays the deletion
+  if (pass->needs_check && checks_.insert(id).second)
+    request_copy_checks(env(), id);
   if (pass->needs_download && downloads_.insert(id).second) // the end of a download causes another pass
     env().directory->notify(restore_piece{id});
   if (!pass->is_held)

@@ -5,7 +5,7 @@
 //   block store's own packs.
 // - It makes piece files packs of the block store, and deletes those that nothing needs (piece_eviction.hpp).
 // - It records missing piece files, and has the blocks that were lost with them restored.
-// - It has the twin of a duplicate read back first (twin_reader.hpp).
+// - It has a piece's copies checked first, and the twin of a duplicate read back (twin_reader.hpp).
 // - It offloads borrowed contents again (actors/model/pieces/borrowed.hpp).
 //
 // A start examines every set and every piece. What the gate holds back is tried again after a retrieval check, and
@@ -38,6 +38,7 @@ public:
   /// Searches for missing piece files, and for referenced blocks that are missing.
   void find_missing_files();
   void on_event(const event& e);
+  void on_check_passed(const cid& piece_id);
   void on_tick(epoch now);
   task<nothing> reconcile(const std::string& key);
 
@@ -50,6 +51,7 @@ private:
   void mark_all_pieces(unsigned steps);
   void mark_piece(const cid& id, unsigned steps);
   void mark_set(const std::string& key);
+  void retry_if_held(const cid& piece_id);
   void retry_retired_pieces();
   void on_dropped(const std::string& key, bool is_forced);
   void on_requeued(const std::string& key);
@@ -78,6 +80,7 @@ private:
   held_contents held_sets_;
   std::set<cid> held_pieces_;
   std::set<cid> downloads_;     ///< of truncated files, requested since the last retry
+  std::set<cid> checks_;        ///< retrieval checks that were requested since then
   std::set<cid> forced_pieces_; ///< of forced offloads, until their files are gone
   std::set<cid> unregistered_;  ///< deleted files whose remaining contents the cluster does not replicate yet
   /// A read that has succeeded serves one pass. One that has failed stays as the reason why its file is held.

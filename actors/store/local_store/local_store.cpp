@@ -16,7 +16,7 @@ public:
                 deal_policy policy, scrub_options scrubs, piece_options pieces)
       : service{{.events = watched_events(),
                  .contents = content_events::per_set,
-                 .notifications = {notification::kind::room_returned}}},
+                 .notifications = {notification::kind::room_returned, notification::kind::check_passed}}},
         parts_{*this, std::move(shelf), std::move(car_supplier), std::move(fetcher), pieces}, evictor_{parts_, policy},
         scrubs_{scrubs} {
     serve(&store_service::on_restore_piece);
@@ -89,7 +89,12 @@ private:
       evictor_.on_event(e);
   }
 
-  void on_notification(const notification& /* change */) override { pieces_.queue().wake(); }
+  void on_notification(const notification& change) override {
+    if (change.what == notification::kind::check_passed)
+      evictor_.on_check_passed(change.piece);
+    else
+      pieces_.queue().wake();
+  }
 
   void on_tick(epoch now) override {
     pieces_.queue().wake(); // whether a fetched piece counts as blocked depends on the epoch

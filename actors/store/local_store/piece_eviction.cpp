@@ -1,5 +1,6 @@
 #include "actors/store/local_store/piece_eviction.hpp"
 
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
@@ -72,6 +73,13 @@ status request_lost_blocks(const domain& d, const block_ledger& ledger) {
   return {};
 }
 
+void request_copy_checks(const domain& d, const cid& id) {
+  std::set<content_id> targets;
+  for (const auto& x : deals_of_piece(*d.look(), id).value_or({}))
+    if (x.state == deal_state::active && targets.insert(x.content).second)
+      d.directory->notify(check_piece_copies{id, x.content});
+}
+
 result<bool> piece_eviction::shelve() const {
   const auto state = d.look();
   WEIR_TRY(const auto p, state->find<piece>(id));
@@ -111,6 +119,7 @@ result<release_decision> piece_eviction::ask_gate(const records::reader& state) 
       decision = std::move(early);
   }
   WEIR_TRY(const auto p, state.find<piece>(id));
+  needs_check = decision.needs_check;
   is_held = !decision.held_because.empty() && (has_file || (p && p->value.local));
   if (!is_held)
     unlist();

@@ -55,7 +55,7 @@ def a_download_keeps_its_piece_file(folder):
             weir(api, "rm", content)
             wait_for_eviction(api, watch)
             check(finish() == data, "the download broke off")
-        watch.wait_until_offloaded(node.folder)
+        watch.wait_until_offloaded(folder)
 
 
 def a_piece_that_is_mostly_removed_frees_its_file(folder):
@@ -67,7 +67,7 @@ def a_piece_that_is_mostly_removed_frees_its_file(folder):
         watch.wait_for(event("piece.placed"))
         weir(api, "rm", large[0])
         weir(api, "offload", large[1])
-        watch.wait_until_offloaded(node.folder)
+        watch.wait_until_offloaded(folder)
 
         node.stop()
         check(node.start().wait_ready(), f"the node ended: {node.tail()}")
@@ -83,7 +83,7 @@ def a_piece_that_is_mostly_removed_frees_its_file(folder):
         api.post("/api/v1/devnet/slash", {"deal": slashed["id"]})
         weir(api, "devnet", "advance", "25h")
         watch.wait_for(lambda e: e["kind"] == "deal.active" and e["subject"] not in known)
-        watch.wait_until_offloaded(node.folder)
+        watch.wait_until_offloaded(folder)
         check(api.request("GET", f"/api/v1/contents/{small}/data/a?from=local", raw=True) == b"keep me", "it is gone")
 
 

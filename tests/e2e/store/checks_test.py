@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """Retrieval checks, the guard on offloading, stalled transfers and the summary, against the devnet's providers."""
 from support.clients.ffs_tenant import Tenant
-from support.harness import check, devnet_node, run_tests, weir
+from support.harness import check, devnet_node, run_tests, test_tree, weir
 from support.node.faults import bucket_and_upload, event, refused, six_with_six
 
 
@@ -37,6 +37,29 @@ def offload_is_refused_while_providers_have_no_unsealed_copy(folder):
         check(health(api) == {"underReplicated": 1}, f"health: {health(api)}")
 
 
+def a_piece_file_stays_if_its_providers_have_stopped_serving_since_their_last_check(folder):
+    with devnet_node(folder) as (node, api, watch):
+        weir(api, "bucket", "create", "pair", "--count", "2")
+        offloaded, removed = (api.upload(f"tree-{n}", test_tree(n, files=3, size=20_000), bucket="pair")["id"] for n in (1, 2))
+        watch.wait_for(event("content.active", offloaded))
+        deals = six_with_six(api, offloaded)
+        for deal in deals:
+            watch.wait_for(event("deal.checked", deal["uuid"]))
+        weir(api, "offload", offloaded)  # the file stays for the other content
+        weir(api, "devnet", "advance", "3h")
+        for deal in deals:
+            weir(api, "devnet", "set", deal["provider"], "unsealed=off")
+        weir(api, "rm", removed)
+        first = watch.wait_for(lambda e: e["kind"] == "piece.offloaded" or e["fields"].get("healthy") == "false")
+        check(first["kind"] == "deal.checked", "the last readable copy was given up")
+        check(any((node.folder / "pieces").glob("*.piece")), "the file is gone")
+
+        for deal in deals:
+            weir(api, "devnet", "set", deal["provider"], "unsealed=on")
+        weir(api, "devnet", "advance", "2h")
+        watch.wait_until_offloaded(folder)
+
+
 def a_faulty_sector_is_replaced_after_a_week(folder):
     with devnet_node(folder) as (node, api, watch):
         content, deals = checked_content(api, watch)
@@ -57,7 +80,7 @@ def lost_data_and_a_failed_job_are_logged_and_counted(folder):
     with devnet_node(folder) as (node, api, watch):
         content, deals = checked_content(api, watch)
         weir(api, "offload", content)
-        watch.wait_until_offloaded(node.folder)
+        watch.wait_until_offloaded(folder)
         for deal in deals:
             weir(api, "devnet", "set", deal["provider"], "unsealed=off")  # no repair between the slashes
         for deal in deals:
@@ -81,6 +104,7 @@ def lost_data_and_a_failed_job_are_logged_and_counted(folder):
 if __name__ == "__main__":
     run_tests([
         offload_is_refused_while_providers_have_no_unsealed_copy,
+        a_piece_file_stays_if_its_providers_have_stopped_serving_since_their_last_check,
         a_faulty_sector_is_replaced_after_a_week,
         lost_data_and_a_failed_job_are_logged_and_counted,
     ])

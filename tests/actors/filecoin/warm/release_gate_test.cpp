@@ -39,6 +39,17 @@ TEST_F(local_release, a_file_goes_only_when_enough_copies_were_verified_recently
   EXPECT_TRUE(held_back->list().empty());
 }
 
+TEST_F(local_release, a_file_waits_for_a_new_check_if_the_last_one_was_hours_ago) {
+  auto second = add_copy(2);
+  second.checked_at = now - epochs_per_day / 8;
+  save(second);
+  EXPECT_FALSE(ask(env()).permit);
+  EXPECT_TRUE(ask(env()).needs_check);
+  EXPECT_TRUE(ask(env(), true).permit);
+  add_copy(3);
+  EXPECT_TRUE(ask(env()).permit);
+}
+
 TEST_F(local_release, a_copy_with_an_old_proof_does_not_stand_in_for_the_file) {
   auto second = add_copy(2);
   second.warm.proven_at = now - 2 * epochs_per_day;
