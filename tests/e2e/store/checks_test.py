@@ -3,6 +3,7 @@
 from support.clients.ffs_tenant import Tenant
 from support.harness import check, devnet_node, run_tests, test_tree, weir
 from support.node.faults import bucket_and_upload, event, refused, six_with_six
+from support.polling import eventually
 
 
 def health(api):
@@ -46,7 +47,8 @@ def a_piece_file_stays_if_its_providers_have_stopped_serving_since_their_last_ch
         for deal in deals:
             watch.wait_for(event("deal.checked", deal["uuid"]))
         weir(api, "offload", offloaded)  # the file stays for the other content
-        weir(api, "devnet", "advance", "3h")
+        head = weir(api, "devnet", "advance", "3h")[0]["head"]
+        eventually(lambda: api.get("/api/v1/node")["epoch"] >= head, "the head")
         for deal in deals:
             weir(api, "devnet", "set", deal["provider"], "unsealed=off")
         weir(api, "rm", removed)
