@@ -27,17 +27,17 @@ constexpr std::size_t max_listed_sets = 65'536;
 constexpr std::chrono::seconds loss_delay{10};
 
 /// The steps that are due for a piece, as bits.
-enum step : std::uint8_t { shelve = 1, drop = 2, drop_sparse = 4, check_holders = 8 };
+enum step : std::uint8_t { shelve = 1, drop = 2, drop_sparse = 4, check_holders = 8, after_check = 16 };
 
 } // namespace
 
 std::vector<event_kind> evictor::watched_events() {
   using enum event_kind;
-  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued,
-          content_active,    content_changed, piece_built,    piece_restored,   piece_retired,
-          piece_placed,      deal_activated,  deal_active,    deal_failed,      deal_rejected,
-          deal_slashed,      deal_expired,    deal_checked,   job_done,         job_failed,
-          job_cancelled,     member_removed,  replica_stored, warm_set_changed, piece_offloaded};
+  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued, content_active,
+          content_changed,   piece_built,     piece_restored, piece_retired,    piece_placed,     deal_activated,
+          deal_active,       deal_failed,     deal_rejected,  deal_slashed,     deal_expired,     deal_checked,
+          job_done,          job_failed,      job_cancelled,  member_removed,   replica_stored,   warm_set_changed,
+          piece_offloaded,   retrieval_failed};
 }
 
 void evictor::start() {
@@ -91,11 +91,14 @@ task<bool> evictor::release(release_downloaded_car request) {
 
 void evictor::on_event(const event& e) {
   using enum event_kind;
-  if (!is_ready_)
+  if (e.kind == retrieval_failed || (e.kind == deal_checked && fact_of(e, "healthy") == "false"))
+    failed_at_ = env().clock->now();
+  if (!is_ready_ || e.kind == retrieval_failed)
     return;
-  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed
-      || e.kind == piece_offloaded)
+  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed)
     ++evidence_events_;
+  if (env().cluster && e.kind == piece_restored) // only the leader can run the check that gives the file up again
+    held_pieces_.insert(cid_of(e.subject));
   if (env().cluster
       && (e.kind == piece_retired
           || (e.kind == replica_stored
@@ -114,7 +117,7 @@ void evictor::on_event(const event& e) {
   else if (e.kind == piece_retired || e.kind == piece_placed)
     mark_piece(cid_of(e.subject), drop_sparse);
   else if (e.kind == piece_offloaded) // another member may have recorded it
-    retry_if_held(cid_of(e.subject));
+    mark_piece(cid_of(e.subject), drop);
   else if (e.kind == warm_set_changed) // it may have a new proof
     retry_held();
   else if (e.kind == member_removed)
@@ -127,12 +130,8 @@ void evictor::on_event(const event& e) {
 
 void evictor::on_check_passed(const cid& piece_id) {
   ++evidence_events_;
-  retry_if_held(piece_id);
-}
-
-void evictor::retry_if_held(const cid& piece_id) {
   if (held_pieces_.contains(piece_id))
-    mark_piece(piece_id, drop_sparse);
+    mark_piece(piece_id, drop_sparse | after_check);
 }
 
 /// They may be waiting for copies of the piece that has replaced them.
@@ -291,6 +290,7 @@ task<nothing> evictor::pass_over_piece(cid id) {
                                                       held_pieces_.contains(id)});
   const auto events_before = evidence_events_;
   pass->twins = twins_.take_evidence(id);
+  pass->failed_at = (steps & after_check) != 0 ? no_epoch : failed_at_;
   if (const auto read = source_reads_.find(id); read != source_reads_.end()) {
     pass->source_read = read->second;
     if (read->second.ok())
@@ -303,7 +303,9 @@ task<nothing> evictor::pass_over_piece(cid id) {
   if (!pass->twins.read.empty() && parts_.shelf->has_file(id)
       && (pass->needs_check || !parts_.newest()->get<piece>(id).value_or({}).value.local))
     twins_.keep_evidence(id, std::move(pass->twins.read)); // the check or a reader delays the deletion
-  if (pass->needs_check && checks_.insert(id).second)
+  if (!pass->needs_check)
+    checks_.erase(id);
+  else if (checks_.insert(id).second)
     request_copy_checks(env(), id);
   if (pass->needs_download && downloads_.insert(id).second) // the end of a download causes another pass
     env().directory->notify(restore_piece{id});

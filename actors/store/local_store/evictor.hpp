@@ -51,7 +51,6 @@ private:
   void mark_all_pieces(unsigned steps);
   void mark_piece(const cid& id, unsigned steps);
   void mark_set(const std::string& key);
-  void retry_if_held(const cid& piece_id);
   void retry_retired_pieces();
   void on_dropped(const std::string& key, bool is_forced);
   void on_requeued(const std::string& key);
@@ -88,7 +87,8 @@ private:
   /// Counts the events that retry only the pieces in `held_pieces_`.
   std::uint64_t evidence_events_ = 0;
   epoch next_retry_ = no_epoch;
-  bool is_ready_ = false; ///< this member has caught up with its cluster
+  epoch failed_at_ = no_epoch; ///< of the last failed retrieval or check, at any provider
+  bool is_ready_ = false;      ///< this member has caught up with its cluster
   bool is_search_due_ = false, has_returned_ = false;
 };
 

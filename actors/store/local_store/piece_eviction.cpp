@@ -111,8 +111,8 @@ result<release_decision> piece_eviction::ask_gate(const records::reader& state) 
   // Where there is no file, only the records and the block index are left to remove.
   const bool has_file = shelf->has_file(id);
   twins.is_exempt = [has_file](const content_id&) { return !has_file; };
-  WEIR_TRY(auto decision,
-           release_gate(d, state, &twins).piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id)));
+  WEIR_TRY(auto decision, release_gate(d, state, &twins)
+                              .piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id), failed_at));
   if (!decision.permit && source_read) {
     WEIR_TRY(auto early, release_gate(d, state).downloaded_car(id, policy, *source_read));
     if (early.permit || !early.held_because.empty())

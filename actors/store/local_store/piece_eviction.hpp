@@ -43,6 +43,7 @@ struct piece_eviction {
   bool needs_check = false;    ///< the gate waits for a new retrieval check
   twin_evidence twins{};
   std::optional<status> source_read{}; ///< of `release_downloaded_car`
+  epoch failed_at = no_epoch;          ///< for `release_gate::piece_file`
 
 private:
   result<release_decision> ask_gate(const records::reader& state);

@@ -50,6 +50,13 @@ TEST_F(local_release, a_file_waits_for_a_new_check_if_the_last_one_was_hours_ago
   EXPECT_TRUE(ask(env()).permit);
 }
 
+TEST_F(local_release, a_file_waits_for_a_new_check_if_a_provider_has_failed_since_the_last) {
+  const auto checked_at = add_copy(2).checked_at;
+  const auto d = env();
+  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, checked_at - 1)->permit);
+  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, checked_at)->needs_check);
+}
+
 TEST_F(local_release, a_copy_with_an_old_proof_does_not_stand_in_for_the_file) {
   auto second = add_copy(2);
   second.warm.proven_at = now - 2 * epochs_per_day;
