@@ -12,7 +12,7 @@ from support.warm.public_network import USDFC, Laptop, count_calls_during_refusa
 
 def stop_with_a_message_under_way(laptop: Laptop) -> None:
     """The message lands while the node is off, and the gateway forgets it."""
-    laptop.until(laptop.network.has_messages, "the message", HOUR, 1)
+    eventually(laptop.network.has_messages, "the message")  # a new block could take it out of the pool unseen
     laptop.stay_off(3 * DAY)
 
 
