@@ -43,6 +43,12 @@ struct warm_evidence {
   local_copy intact = local_copy::none; ///< what was just read
 };
 
+/// What the caller has seen of the providers. The records do not say which came first within an epoch.
+struct recent_retrievals {
+  epoch failed_at = no_epoch;   ///< the last failure at any provider
+  bool is_just_checked = false; ///< the piece has just passed a retrieval check
+};
+
 struct surplus_copies {
   std::vector<std::pair<deal_uuid, release_permit>> permits{};
   bool is_waiting = false;       ///< a copy is kept for a reason that ends without an event of its piece
@@ -64,9 +70,8 @@ public:
 
   /// The piece's file, which may have no record. `forced` is for `weir offload --force`, and accepts one active deal
   /// without a retrieval check. `is_own_build` says that this node made a file without a record and never used it.
-  /// `failed_at` is the last failure of any provider, if it may have come after the piece's checks.
   result<release_decision> piece_file(const cid& piece_id, const deal_policy& policy, bool forced = false,
-                                      bool is_own_build = false, epoch failed_at = no_epoch) const;
+                                      bool is_own_build = false, const recent_retrievals& seen = {}) const;
   /// The file of a `--no-store` CAR whose providers have downloaded it. Ask only while other work waits for the room.
   /// `source_read` is the outcome of just reading all its bytes from the source. A refusal leaves it to `piece_file`.
   result<release_decision> downloaded_car(const cid& piece_id, const deal_policy& policy,

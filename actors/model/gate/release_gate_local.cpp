@@ -87,10 +87,12 @@ std::string missing_evidence(const std::vector<deal>& deals, const remote_need& 
 }
 
 /// Whether the deals suffice only with the retrieval checks that are too old for an offload.
-bool relies_on_old_check(std::vector<deal> deals, const remote_need& need, epoch now, epoch failed_at) {
-  const auto is_old = [&](const deal& d) {
-    return is_verified_copy(d, now) && (now - d.checked_at > max_offload_check_age || d.checked_at <= failed_at);
-  };
+bool relies_on_old_check(std::vector<deal> deals, const remote_need& need, epoch now, const recent_retrievals& seen) {
+  // A check has the date of its start, so a slow one would be too old when it ends.
+  const auto checked_after = seen.is_just_checked
+                                 ? std::ranges::max(deals, {}, &deal::checked_at).checked_at - max_offload_check_age
+                                 : std::max(now - max_offload_check_age, seen.failed_at);
+  const auto is_old = [&](const deal& d) { return is_verified_copy(d, now) && d.checked_at <= checked_after; };
   return std::erase_if(deals, is_old) != 0 && !missing_evidence(deals, need, now).empty();
 }
 
@@ -152,7 +154,7 @@ std::uint32_t count_proven_copies(std::span<const deal> deals, epoch now) {
 }
 
 result<release_decision> release_gate::piece_file(const cid& piece_id, const deal_policy& policy, bool forced,
-                                                  bool is_own_build, epoch failed_at) const {
+                                                  bool is_own_build, const recent_retrievals& seen) const {
   const auto name = piece_id.text();
   WEIR_TRY(const auto p, state_.find<piece>(piece_id));
   if (!p)
@@ -209,7 +211,7 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   }
   if (!missing.empty())
     return hold("piece", name, std::move(missing));
-  if (!p->value.local || !relies_on_old_check(deals, need, now, failed_at))
+  if (!p->value.local || !relies_on_old_check(deals, need, now, seen))
     return allow("piece", name, reason);
   auto decision = hold("piece", name, "It waits for a new retrieval check of its copies.");
   decision.needs_check = true;

@@ -1,6 +1,8 @@
 #include "actors/store/local_store/evictor.hpp"
 
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/contents/same_cid.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/content/local_copy_changes.hpp"
@@ -201,7 +203,7 @@ void evictor::on_twins_read(const cid& subject) {
 void evictor::retry_held() {
   twins_.forget_failures();
   downloads_.clear();
-  checks_.clear();
+  std::erase_if(checks_, [](const auto& entry) { return !entry.second; });
   if (!held_sets_.empty())
     mark(all_sets); // the member that stood for a group may have left it
   for (const auto& id : std::exchange(held_sets_, {}))
@@ -290,7 +292,7 @@ task<nothing> evictor::pass_over_piece(cid id) {
                                                       held_pieces_.contains(id)});
   const auto events_before = evidence_events_;
   pass->twins = twins_.take_evidence(id);
-  pass->failed_at = (steps & after_check) != 0 ? no_epoch : failed_at_;
+  pass->retrievals = {failed_at_, (steps & after_check) != 0};
   if (const auto read = source_reads_.find(id); read != source_reads_.end()) {
     pass->source_read = read->second;
     if (read->second.ok())
@@ -305,8 +307,8 @@ task<nothing> evictor::pass_over_piece(cid id) {
     twins_.keep_evidence(id, std::move(pass->twins.read)); // the check or a reader delays the deletion
   if (!pass->needs_check)
     checks_.erase(id);
-  else if (checks_.insert(id).second)
-    request_copy_checks(env(), id);
+  else if (checks_.emplace(id, true).second)
+    parts_.owner.run_detached("checks before an offload", check_copies(id));
   if (pass->needs_download && downloads_.insert(id).second) // the end of a download causes another pass
     env().directory->notify(restore_piece{id});
   if (!pass->is_held)
@@ -336,6 +338,21 @@ task<nothing> evictor::run_steps(piece_pass pass, unsigned steps) {
   }
   if (!is_present)
     co_return is_present.error();
+  co_return nothing{};
+}
+
+/// The checker records the results, and announces a pass. On a member that does not lead, the requests fail.
+task<nothing> evictor::check_copies(cid id) {
+  std::set<content_id> targets;
+  for (const auto& x : deals_of_piece(*parts_.newest(), id).value_or({}))
+    if (x.state == deal_state::active)
+      targets.insert(x.content);
+  for (const auto& own : targets) {
+    const check_piece_copies request{id, own};
+    WEIR_AWAIT_RESULT(std::ignore, parts_.owner.ask(request));
+  }
+  if (const auto running = checks_.find(id); running != checks_.end())
+    running->second = false;
   co_return nothing{};
 }
 

@@ -62,6 +62,7 @@ private:
   task<nothing> survey_pieces();
   task<nothing> pass_over_piece(cid id);
   task<nothing> run_steps(piece_pass pass, unsigned steps);
+  task<nothing> check_copies(cid id);
   bool has_no_file_anywhere(const cid& id) const;
   task<nothing> record_loss(piece_pass pass);
   task<nothing> delete_or_regain(piece_pass pass);
@@ -79,9 +80,10 @@ private:
   held_contents held_sets_;
   std::set<cid> held_pieces_;
   std::set<cid> downloads_;     ///< of truncated files, requested since the last retry
-  std::set<cid> checks_;        ///< retrieval checks that were requested since then
   std::set<cid> forced_pieces_; ///< of forced offloads, until their files are gone
   std::set<cid> unregistered_;  ///< deleted files whose remaining contents the cluster does not replicate yet
+  /// The pieces whose retrieval check is running (true), or has ended since the last retry.
+  std::map<cid, bool> checks_;
   /// A read that has succeeded serves one pass. One that has failed stays as the reason why its file is held.
   std::map<cid, status> source_reads_;
   /// Counts the events that retry only the pieces in `held_pieces_`.

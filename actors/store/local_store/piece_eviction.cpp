@@ -1,6 +1,5 @@
 #include "actors/store/local_store/piece_eviction.hpp"
 
-#include "actors/model/checks/requests.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
@@ -73,13 +72,6 @@ status request_lost_blocks(const domain& d, const block_ledger& ledger) {
   return {};
 }
 
-void request_copy_checks(const domain& d, const cid& id) {
-  std::set<content_id> targets;
-  for (const auto& x : deals_of_piece(*d.look(), id).value_or({}))
-    if (x.state == deal_state::active && targets.insert(x.content).second)
-      d.directory->notify(check_piece_copies{id, x.content});
-}
-
 result<bool> piece_eviction::shelve() const {
   const auto state = d.look();
   WEIR_TRY(const auto p, state->find<piece>(id));
@@ -112,7 +104,7 @@ result<release_decision> piece_eviction::ask_gate(const records::reader& state) 
   const bool has_file = shelf->has_file(id);
   twins.is_exempt = [has_file](const content_id&) { return !has_file; };
   WEIR_TRY(auto decision, release_gate(d, state, &twins)
-                              .piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id), failed_at));
+                              .piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id), retrievals));
   if (!decision.permit && source_read) {
     WEIR_TRY(auto early, release_gate(d, state).downloaded_car(id, policy, *source_read));
     if (early.permit || !early.held_because.empty())

@@ -13,8 +13,6 @@ namespace weir {
 result<std::set<cid>> list_pieces_and_files(const records::reader& state, const piece_shelf& shelf);
 /// Asks for a restore of the pins, and of the unpacked contents that lack blocks.
 status request_lost_blocks(const domain& d, const block_ledger& ledger);
-/// Asks for a retrieval check of the piece's active deals. Only a leader runs it.
-void request_copy_checks(const domain& d, const cid& id);
 
 struct piece_eviction {
   /// Makes the file a pack of the block store, and releases the other copies of its blocks. Returns false if the
@@ -43,7 +41,7 @@ struct piece_eviction {
   bool needs_check = false;    ///< the gate waits for a new retrieval check
   twin_evidence twins{};
   std::optional<status> source_read{}; ///< of `release_downloaded_car`
-  epoch failed_at = no_epoch;          ///< for `release_gate::piece_file`
+  recent_retrievals retrievals{};
 
 private:
   result<release_decision> ask_gate(const records::reader& state);

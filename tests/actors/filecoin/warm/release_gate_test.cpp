@@ -1,4 +1,5 @@
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/plan.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/release_gate.hpp"
@@ -53,8 +54,21 @@ TEST_F(local_release, a_file_waits_for_a_new_check_if_the_last_one_was_hours_ago
 TEST_F(local_release, a_file_waits_for_a_new_check_if_a_provider_has_failed_since_the_last) {
   const auto checked_at = add_copy(2).checked_at;
   const auto d = env();
-  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, checked_at - 1)->permit);
-  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, checked_at)->needs_check);
+  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {checked_at - 1})->permit);
+  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {checked_at})->needs_check);
+  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {checked_at, true})->permit);
+}
+
+TEST_F(local_release, a_check_that_has_just_ended_counts_however_long_it_took) {
+  add_copy(2);
+  for (auto copy : deals_of_piece(*store->snapshot(), held.cid).value_or({})) {
+    copy.checked_at = now - epochs_per_day;
+    save(copy);
+  }
+  const auto d = env();
+  EXPECT_TRUE(ask(d).needs_check);
+  EXPECT_TRUE(
+      release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {.is_just_checked = true})->permit);
 }
 
 TEST_F(local_release, a_copy_with_an_old_proof_does_not_stand_in_for_the_file) {
