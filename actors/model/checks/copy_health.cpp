@@ -187,6 +187,8 @@ struct health_update {
       return {};
     if (!fails_for_long(d) && !faulty_for_long(d))
       return {errc::none, "It is not replaced yet, because no other provider answered for part of that time."};
+    if (const auto p = state.get<piece>(d.piece); p && p->value.state == piece_state::retired)
+      return {}; // the limits below protect funds, and nothing is bought for it
     const auto of_target = deals_for(d.content, deals);
     if (repair::are_replacements_futile(of_target))
       return {errc::needs_approval, "Two rounds of replacements could not be read back either, so no more are bought. "

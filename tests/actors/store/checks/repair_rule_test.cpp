@@ -70,6 +70,20 @@ TEST_F(unreadable_copies, are_replaced_twice_if_no_replacement_can_be_read) {
   EXPECT_EQ(all<deal>().back().alert.code, errc::needs_approval);
 }
 
+TEST_F(unreadable_copies, need_no_approval_once_their_piece_is_retired) {
+  const auto asks_for_approval = [](const deal& d) { return d.alert.code == errc::needs_approval; };
+  for (auto& [id, p] : providers->all)
+    p.hides = true;
+  days(100);
+  ASSERT_TRUE(std::ranges::any_of(all<deal>(), asks_for_approval));
+  for (const auto& c : all<content>())
+    ASSERT_TRUE(ask<content>(domain_tree.content, remove_content{{}, c.id}));
+  days(2);
+  ASSERT_EQ(all<piece>().at(0).state, piece_state::retired);
+  EXPECT_TRUE(std::ranges::none_of(all<deal>(), asks_for_approval));
+  EXPECT_EQ(all<deal>().size(), 6u);
+}
+
 TEST_F(unreadable_copies, are_replaced_again_and_again_if_the_replacements_have_served) {
   for (int round = 0; round < 3; ++round) {
     hide_at_holders();
