@@ -151,7 +151,7 @@ class NoRoom(Failure):
 
 
 def expect_written(response: Response) -> Response:
-    if response.status in (503, 507) and "The node's disk" in (message := response.texts("Message")[0]):
+    if response.status in (403, 503, 507) and "The node's disk" in (message := response.texts("Message")[0]):
         raise NoRoom(message)
     return response.expect(200)
 
