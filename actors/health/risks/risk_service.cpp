@@ -31,6 +31,8 @@ constexpr std::size_t max_failed_reads = 10'000;
 /// A check that fails later than this is not attributed to the read.
 constexpr std::int64_t failed_read_lifetime_ms = 3'600'000;
 constexpr epoch_delta source_retry = epochs_per_day / 24;
+/// Between two reads of a working source, while the copies of its CAR are unpaid.
+constexpr epoch_delta unpaid_source_interval = 3 * epochs_per_day;
 
 std::vector<event_kind> risk_events() {
   using enum event_kind;
@@ -122,7 +124,7 @@ private:
     const std::string named{group == "piece" ? std::string_view{e.subject} : fact_of(e, "piece")};
     if (e.kind == event_kind::dataset_completed) { // it may have found moved files, or held a repair scan up
       for (auto& [piece_id, last] : source_reads_) {
-        last = current_epoch() - source_retry;
+        last = std::min(last, current_epoch() - source_retry);
         mark(piece_id.text());
       }
       return;
@@ -236,7 +238,8 @@ private:
     co_return nothing{};
   }
 
-  /// The deal maker reads a source only when it has a provider for the CAR. A source that works is read once.
+  /// The deal maker reads a source only when it has a provider for the CAR. A source that works is read once,
+  /// or regularly while unpaid copies could still be fetched back.
   status plan_source_read(const cid& piece_id) {
     WEIR_TRY(const bool depends, depends_on_source(*newest(), piece_id, current_epoch()));
     if (!depends || !supplier_) {
@@ -245,13 +248,16 @@ private:
     }
     const auto [last, is_first] = source_reads_.try_emplace(piece_id, current_epoch());
     const bool has_failed = !datasets::has_working_source(*newest(), piece_id);
-    if (is_first || (has_failed && current_epoch() - last->second >= source_retry)) {
+    WEIR_TRY(const auto deals, deals_of_piece(*newest(), piece_id));
+    const bool repeats = has_failed || repair::count_copies(deals, current_epoch()).ends_unpaid();
+    const auto interval = has_failed ? source_retry : unpaid_source_interval;
+    if (is_first || (repeats && current_epoch() - last->second >= interval)) {
       last->second = current_epoch();
       unread_sources_.insert(piece_id);
       mark(sources_key);
     }
-    if (has_failed)
-      mark_at(piece_id.text(), last->second + source_retry);
+    if (repeats)
+      mark_at(piece_id.text(), last->second + interval);
     return {};
   }
 

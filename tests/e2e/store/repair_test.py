@@ -61,7 +61,7 @@ def a_damaged_local_piece_is_repaired_before_its_rent_ends(folder: pathlib.Path)
         site.until(lambda: file.read_bytes() == intact, "the repair", DAY // 4)
 
 
-def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> None:
+def lose_rent_and_source(folder: pathlib.Path, is_rent_first: bool) -> None:
     write_tree(folder / "data/survey", {"a": data_of("a")})
     with warm_site(folder, "0.32USDFC", "--reference-root", folder / "data") as site:
         site.api.post("/api/v1/datasets", {"name": "survey", "path": str(folder / "data/survey"), "dealSize": "256KiB", "noStore": True})
@@ -70,9 +70,23 @@ def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> No
         site.api.post("/api/v1/replications", {"datasetId": "survey", "minReplicas": 2, "storage": "warm"})
         site.until(lambda: site.api.get("/api/v1/datasets/survey")["verdict"] == "safe", "the copies")
         eventually(lambda: not site.api.get(f"/api/v1/pieces/{car}")["local"], "the removal of the CAR")
-        (folder / "data/survey/a").unlink()
+        if not is_rent_first:
+            (folder / "data/survey/a").unlink()
         site.net.advance(site.account()["keptUntil"] - 30 * DAY - site.account()["readAt"])
+        if is_rent_first:
+            unpaid_for_days = site.account()["keptUntil"] - 26 * DAY
+            site.until(lambda: site.account()["readAt"] > unpaid_for_days, "days without rent", DAY // 4)
+            check(not site.api.get(f"/api/v1/pieces/{car}")["local"], "the CAR was fetched although its source works")
+            (folder / "data/survey/a").unlink()
         site.until(lambda: site.api.get(f"/api/v1/pieces/{car}")["local"], "the CAR to be fetched back", DAY // 4)
+
+
+def an_unpaid_car_without_its_source_is_fetched_back(folder: pathlib.Path) -> None:
+    lose_rent_and_source(folder, is_rent_first=False)
+
+
+def an_unpaid_car_is_fetched_back_when_its_source_goes_later(folder: pathlib.Path) -> None:
+    lose_rent_and_source(folder, is_rent_first=True)
 
 
 @contextlib.contextmanager
@@ -240,6 +254,7 @@ if __name__ == "__main__":
         unpaid_warm_data_is_fetched_back_and_stays,
         a_damaged_local_piece_is_repaired_before_its_rent_ends,
         an_unpaid_car_without_its_source_is_fetched_back,
+        an_unpaid_car_is_fetched_back_when_its_source_goes_later,
         an_offloaded_car_that_no_provider_serves_comes_from_its_source,
         a_failed_read_brings_an_offloaded_car_back_from_its_source,
         a_read_of_a_damaged_car_leaves_no_failing_service,
