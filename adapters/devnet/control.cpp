@@ -75,7 +75,7 @@ std::string value_text(const json::value& v) {
 
 json::value show_status(core& c) {
   auto& chain = c.node->chain();
-  return json::object({{"network", chain.params().network},
+  return json::object({{"network", chain.params().reported_name()},
                        {"head", chain.head()->height().value},
                        {"finalized", chain.finalized().value},
                        {"clock", std::string{to_string(c.clock->mode())}},

@@ -60,6 +60,7 @@ struct options {
   epoch_delta seal_epochs = 10;           ///< from publishing to activation
   std::int64_t genesis_time = 1598306400; ///< seconds since 1970, of a new chain
   std::uint64_t genesis_salt = 0;         ///< of a new chain; tells it from others that began in the same second
+  std::string network_name{};             ///< reported to clients; empty: the profile's
 };
 
 class devnet {

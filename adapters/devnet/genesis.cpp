@@ -83,6 +83,7 @@ population populate(const options& o) {
     p.network = chain_params::public_network;
   if (o.limits != profile::small)
     p.network_version = 29;
+  p.alias = o.network_name;
   p.genesis_time = o.genesis_time;
   p.genesis_salt = o.genesis_salt;
   p.finality = o.finality;

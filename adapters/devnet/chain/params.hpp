@@ -63,6 +63,10 @@ struct chain_params {
   std::vector<genesis_miner> miners;
   /// The f410 addresses of the warm providers. They get ids that no other actor does, so older chains replay unchanged.
   std::vector<address> warm_providers;
+  /// Clients see it instead of `network`, unless it is empty. It is no part of the chain's identity.
+  std::string alias{};
+
+  const std::string& reported_name() const { return alias.empty() ? network : alias; }
 
   /// A chain of the `real` profile: DataCap is gone, and a deal that missed its start stays locked until its turn.
   bool strict() const { return network_version >= 29; }

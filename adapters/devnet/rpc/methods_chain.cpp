@@ -74,7 +74,7 @@ json::value path(context& c, const arguments& p) {
 
 json::value network_params(context& c, const arguments&) {
   auto& p = c.node.chain().params();
-  return json::object({{"NetworkName", p.network},
+  return json::object({{"NetworkName", p.reported_name()},
                        {"BlockDelaySecs", epoch_seconds},
                        {"ConsensusMinerMinPower", "2048"},
                        {"PreCommitChallengeDelay", 10},
@@ -130,7 +130,7 @@ void add_chain_methods(method_table& table) {
   table["ChainGetParentMessages"] = {1, parent_messages};
   table["ChainGetPath"] = {2, path};
   table["StateNetworkName"] = {
-      0, [](context& c, const arguments&) { return json::scalar(c.node.chain().params().network); }};
+      0, [](context& c, const arguments&) { return json::scalar(c.node.chain().params().reported_name()); }};
   table["StateNetworkVersion"] = {
       1, [](context& c, const arguments&) { return json::scalar(c.node.chain().params().network_version); }};
   table["StateGetNetworkParams"] = {0, network_params};

@@ -210,6 +210,7 @@ result<devnet::options> devnet_options(const parsed& p, const data_folder& folde
     return fail(errc::usage, "--port must be between 0 and 65535.", p.get("port"), "65535");
   o.port = static_cast<std::uint16_t>(port);
   o.limits = devnet::profile_named(p.get("profile"));
+  o.network_name = p.get("network-name");
   WEIR_TRY(const auto finality, parse_number(p.get("finality", std::to_string(devnet::default_finality(o.limits)))));
   if (finality == 0 || finality > 900)
     return fail(errc::usage, "--finality must be between 1 and 900.", p.get("finality"), "900");
@@ -267,6 +268,8 @@ std::vector<command> process_commands() {
         {"profile", "NAME", "provider limits (default: small)", false, {"small", "real", "public"}},
         {"finality", "EPOCHS",
          "after which a tipset is final, up to 900; the same at every start (default: 5, and 900 for public)"},
+        {"network-name", "NAME",
+         "report this name, so that nodes treat it as a real network; warm storage then needs --profile public"},
         {"clock", "MODE", "clock mode (default: automatic)", false, {"automatic", "still", "fast"}},
         {"log-level", "LEVEL", "trace, debug, info, warn, error or off (default: info)"}}},
   };
