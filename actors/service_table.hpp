@@ -126,7 +126,8 @@ WEIR_SERVICE(piece_stager,   makes_deals(), make_piece_stager({shelf, actors.car
 WEIR_SERVICE(replication_queue, makes_deals(),
              datasets::make_replication_queue({shelf, options.limits, options.pieces.max_piece}, options.deals))
 WEIR_SERVICE(deal_maker,     makes_deals(),
-             make_deal_maker({parts.chain, parts.piece_url, shelf, options.pieces, options.limits},
+             make_deal_maker({parts.chain, parts.piece_url, shelf, options.pieces, options.limits,
+                              options.requires_budget},
                              options.deals, options.checks.scheduled))
 WEIR_SERVICE(deal_tracker,   makes_deals(),
              make_deal_tracker({parts.chain, parts.carrier}, options.deals))

@@ -221,6 +221,7 @@ private:
     if (!spending)
       return;
     options.deals.budget = spending->budget;
+    options.requires_budget = spending->requires_budget;
     options.limits = spending->limits;
     options.wallet.max_fee = spending->max_fee;
     options.pieces.approve_padding = options.pieces.follow_asks && !spending->allows_padding;

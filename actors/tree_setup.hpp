@@ -61,6 +61,7 @@ struct tree_options {
   archive_options archive;
   std::uint64_t upload_limit = 0; ///< bytes a second to providers; 0: none
   health::health_options health;
+  bool requires_budget = false; ///< see first_budget.hpp
 };
 
 /// What the node opened. `chain`, `carrier`, `fetcher` are null in a node

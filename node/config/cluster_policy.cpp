@@ -159,7 +159,7 @@ result<policy_values> strictest(const std::vector<policy_values>& given) {
       if (const auto* value = cluster::find_value(values, row.name)) {
         WEIR_TRY(kept, stricter(row, kept.value_or(*value), *value));
       }
-    if (kept && !kept->normal.empty())
+    if (kept && cluster::is_kept_in_policy(*kept))
       all.push_back(*kept);
   }
   return all;
@@ -176,7 +176,8 @@ cluster::spending_settings spending(const records::reader& state, const node_opt
   const auto tree = tree_settings(*options);
   return {tree.deals.budget,      tree.limits,
           tree.wallet.max_fee,    tree.ffs.first_funds,
-          options->allow_padding, options->archive.auto_deposit};
+          options->allow_padding, options->archive.auto_deposit,
+          tree.requires_budget};
 }
 
 } // namespace policy_settings
@@ -202,6 +203,8 @@ result<node_options> options_in_force(const records::reader& state, node_options
       continue;
     const auto* found = cluster::find_value(*policy, row.name);
     WEIR_CHECK(apply_setting(own, row.name, found != nullptr ? found->value : policy_settings::default_text(row.name)));
+    if (found == nullptr && row.name == std::string_view{"budget"}) // its default is no explicit `none`
+      own.is_budget_waived = false;
   }
   own.require_token = own.require_token || requires_token;
   own.archive.limits = configured;

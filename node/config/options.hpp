@@ -129,6 +129,9 @@ struct node_options {
   std::uint64_t heartbeat_interval_ms = 60'000; ///< between two requests
   std::string alert_url;                        ///< gets a POST for each change of a condition, and is a secret too
   bool notify_desktop = false;                  ///< shows warnings with notify-send
+
+  bool is_budget_waived = false; ///< `budget` was given as `none`
+  bool is_simulated = false;     ///< the folder has recorded its chain as simulated; `runtime::start` sets it
 };
 
 struct setting {

@@ -39,7 +39,8 @@ status into_role(node_role& role, text t) {
 }
 
 status into_budget(node_options& o, text t) {
-  if (t == "none") {
+  o.is_budget_waived = t == "none";
+  if (o.is_budget_waived) {
     o.budget_period = 0;
     return {};
   }
@@ -211,7 +212,7 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_max_fee(o.max_fee, t); }},
     {"chain-rate", "NUMBER", "maximum calls per minute to --chain; 0 means no limit until the endpoint answers 429",
      "0", [](node_options& o, text t) { return into(o.chain_rate, parse_number(t)); }},
-    {"budget", "AMOUNT/DURATION", "spending cap for the deals made in any such period, as in 10FIL/30d", "none",
+    {"budget", "AMOUNT/DURATION", "spending cap for the deals made in any such period, as in 10FIL/30d, or none", "unset, so that a new node pays for no deal",
      into_budget},
     {"allow-padding", "", "pay for pieces that are over 90 % padding without `weir piece approve`", "off",
      [](node_options& o, text t) { return into_switch(o.allow_padding, t); }},

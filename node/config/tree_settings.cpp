@@ -25,6 +25,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
     t.deals.start_delay = o.start_delay;
   t.deals.trial_deals = static_cast<std::uint32_t>(o.trial_deals);
   t.deals.budget = {o.budget, o.budget_period};
+  t.requires_budget = !o.is_simulated && !o.is_budget_waived;
   t.pieces.follow_asks = (o.devnet || !o.chain.empty()) && network != "weir-devnet";
   t.pieces.approve_padding = t.pieces.follow_asks && !o.allow_padding;
   t.ffs.schedulers = schedulers_of(o.schedulers, o.hot_layer);

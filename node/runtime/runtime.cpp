@@ -79,6 +79,8 @@ status runtime::join(node_options options) {
 result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_TRY(auto out, open(std::move(options)));
   auto& i = *out->impl_;
+  i.options.is_simulated = i.options.devnet || i.folder.network().starts_with("weir-devnet")
+                           || (i.folder.network().empty() && !i.options.private_providers);
   for (const auto step : {&impl::prepare_membership, &impl::open_storage, &impl::start_ipfs})
     if (const auto done = (i.*step)(); !done)
       return with_file_remedy(i.folder.root(), done.error());

@@ -101,7 +101,7 @@ result<transaction_builder> store_value(const records::reader& state, const poli
                                  "those that are gone. Nothing was written.");
   auto after = before->value;
   std::erase_if(after.values, [&value](const policy_value& v) { return v.name == value.name; });
-  if (!value.normal.empty())
+  if (is_kept_in_policy(value))
     after.values.push_back(value);
   std::ranges::sort(after.values, {}, &policy_value::name);
   transaction_builder t;

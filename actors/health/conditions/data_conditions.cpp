@@ -32,7 +32,8 @@ const char* remedy_for_block(const condition& blocked) {
     return "Add the funds that the message names. For warm storage, `weir warm` shows how much USDFC and FIL to send, "
            "and where.";
   case errc::over_budget:
-    return "Raise the budget that the message names, or wait for its period to pass.";
+    return "Set or raise the budget that the message names. One that is spent has room again when its period has "
+           "passed.";
   case errc::needs_approval:
     return "Add more data, or accept the padding with `weir piece approve PIECE`.";
   case errc::disk_full:

@@ -33,7 +33,7 @@ std::string advice(const content& c) {
   case errc::needs_approval:
     return "weir piece approve";
   case errc::over_budget:
-    return "raise --budget or wait";
+    return "set or raise the budget";
   case errc::insufficient_funds:
     return "add-escrow";
   case errc::corrupt:

@@ -142,9 +142,16 @@ result<std::optional<token_amount>> rent_limit_of(const records::reader& state, 
 status set_rent_limit(const records::reader& state, const owner_id& owner, const std::optional<token_amount>& limit,
                       transaction_builder& t) {
   WEIR_TRY(const auto before, state.find<rent_budget>(budget_key(owner)));
-  if (before ? limit == before->value.limit : !limit)
+  WEIR_TRY(const auto waived, state.find<rent_budget>(owner_id{waived_budget_key}));
+  const bool waives = owner.value.empty() && !limit && !waived;
+  if (!waives && (before ? limit == before->value.limit : !limit))
     return {};
-  limit ? t.put(rent_budget{budget_key(owner), *limit}) : t.remove(*before);
+  if (waives)
+    t.put(rent_budget{owner_id{waived_budget_key}, {}});
+  if (limit)
+    t.put(rent_budget{budget_key(owner), *limit});
+  else if (before)
+    t.remove(*before);
   t.say(event_kind::warm_account_changed, owner.value.empty() ? "account" : owner.value);
   return {};
 }

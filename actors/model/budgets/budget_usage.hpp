@@ -9,6 +9,9 @@ namespace weir::warm {
 /// The owner of the budget that each new FFS instance gets. No instance has this id.
 inline constexpr const char* new_instance_budget_key = "ffs/default";
 
+/// A record with this owner says that the node's budget was set to `none`. It limits nothing.
+inline constexpr const char* waived_budget_key = "/none";
+
 inline owner_id budget_key(const owner_id& owner) {
   return owner.value.empty() ? node_budget_key : owner;
 }

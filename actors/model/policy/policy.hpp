@@ -16,6 +16,7 @@ struct spending_settings {
   selection_limits limits;
   token_amount max_fee, first_funds;
   bool allows_padding = false, auto_deposit = false;
+  bool requires_budget = false; ///< see first_budget.hpp
 };
 
 /// What the actors need from the configuration, which defines the settings of the policy.
@@ -34,6 +35,11 @@ struct policy_rules {
   /// Records an older token in this member's file as its own. It blocks.
   std::function<status()> claim_admin_token;
 };
+
+/// The policy leaves out defaults, except for the budget `none`, which is a choice.
+inline bool is_kept_in_policy(const policy_value& v) {
+  return !v.normal.empty() || (v.name == "budget" && !v.value.empty());
+}
 
 /// Null if the list does not have the setting.
 const policy_value* find_value(const policy_values& values, std::string_view name);

@@ -1,5 +1,6 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
 #include "actors/jobs/backups.hpp"
+#include "actors/model/budgets/first_budget.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/collections/tables.hpp"
 #include "actors/model/deals/requests.hpp"
@@ -10,6 +11,7 @@
 #include "adapters/http/client.hpp"
 #include "adapters/json/writer.hpp"
 #include "node/config/cluster_policy.hpp"
+#include "node/config/tree_settings.hpp"
 #include "node/operations/conditions/conditions.hpp"
 #include "node/operations/node/catalog_status.hpp"
 #include "node/operations/node/condition_checks.hpp"
@@ -67,6 +69,20 @@ result<setup_check> check_encryption(const services& node) {
   return setup_check{name, check_status::warning,
                      "The collection " + plain + " goes to providers unencrypted. `weir status` names any others.",
                      "Unless it is public, pass --encrypt to its next `weir sync`."};
+}
+
+/// Only while the node's first copy would wait for a budget.
+std::optional<setup_check> check_first_budget(const services& node, const node_options& in_force, bool is_warm) {
+  const auto settings = tree_settings(in_force);
+  if (!node.has_network() || !settings.requires_budget || (!is_warm && settings.deals.budget.period != 0))
+    return std::nullopt;
+  const auto state = node.newest();
+  const auto missing =
+      is_warm ? budgets::find_missing_rent_budget(*state) : budgets::find_missing_market_budget(*state);
+  if (missing && !missing->any())
+    return std::nullopt;
+  return setup_check{"budget", check_status::warning, "New data gets no paid copies.",
+                     missing ? missing->message : missing.error().message};
 }
 
 /// Only for a node whose new data it applies to.
@@ -220,6 +236,8 @@ private:
       checks.push_back(*std::move(encryption));
     if (auto reduction = warm_.is_default ? check_data_reduction(*call_.node) : std::nullopt)
       checks.push_back(*std::move(reduction));
+    if (auto budget = check_first_budget(*call_.node, facts_.options, warm_.is_default))
+      checks.push_back(*std::move(budget));
     if (reachability_)
       checks.push_back(*reachability_);
     const auto add = [](doctor_report& to, const std::vector<setup_check>& more) {

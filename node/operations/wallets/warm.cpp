@@ -120,6 +120,7 @@ result<account_view> view_of(const records::reader& state, const archive_context
     view.is_only_catalog = !has_data;
   }
   WEIR_TRY(auto budgets, state.list<warm::rent_budget>());
+  std::erase_if(budgets, [](const auto& b) { return b.value.owner.value == warm::waived_budget_key; });
   const auto is_default = [](const auto& b) { return b.value.owner.value == warm::new_instance_budget_key; };
   if (const auto found = std::ranges::find_if(budgets, is_default); found != budgets.end()) {
     view.instance_budget = found->value.limit;

@@ -22,8 +22,9 @@ struct deal_maker_parts {
   chain_actor chain;
   std::function<std::string(const cid&)> piece_url; ///< empty if providers cannot reach this node
   std::shared_ptr<piece_shelf> shelf;
-  piece_options pieces{};    ///< for repacking and padding approval
-  selection_limits limits{}; ///< for repacking
+  piece_options pieces{};       ///< for repacking and padding approval
+  selection_limits limits{};    ///< for repacking
+  bool requires_budget = false; ///< see first_budget.hpp
 };
 
 /// Without `checks_copies` no copy is read back, so new providers have no limit.

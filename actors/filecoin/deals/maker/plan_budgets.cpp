@@ -1,6 +1,8 @@
 #include "actors/filecoin/deals/maker/plan_budgets.hpp"
 
 #include "actors/model/budgets/budget.hpp"
+#include "actors/model/budgets/budget_usage.hpp"
+#include "actors/model/budgets/first_budget.hpp"
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/budgets/user_budgets.hpp"
 #include "actors/model/catalog/part_chain.hpp"
@@ -54,7 +56,21 @@ result<budgets::owner_set> plan_budgets::keep_to_budgets(target_plan& p) {
   return keep_to_user_budgets(p);
 }
 
+result<problem> plan_budgets::find_missing_budget(const target_plan& p) const {
+  if (!requires_budget_ || p.upkeep > 0 || p.count_upkeep() > 0)
+    return problem{};
+  if (p.terms.warm)
+    return budgets::find_missing_rent_budget(*service_.newest());
+  return policy_.budget.period != 0 || p.price().zero() ? problem{}
+                                                        : budgets::find_missing_market_budget(*service_.newest());
+}
+
 status plan_budgets::keep_to_node_budget(target_plan& p) {
+  WEIR_TRY(const auto missing, find_missing_budget(p));
+  if (missing.any()) {
+    keep_first_intents(p, 0, "the node's");
+    p.over_budget = fail(missing.code, missing.message);
+  }
   if (policy_.budget.period == 0)
     return {};
   const auto state = service_.newest();
@@ -280,6 +296,7 @@ result<budgets::owner_amounts> plan_budgets::rent_kept_free(const target_plan& p
   budgets::owner_amounts amounts{{owner_id{}, token_amount{}}};
   WEIR_CHECK(service_.newest()->each<warm::rent_budget>(
       [&amounts](const stored<warm::rent_budget>& budget) { amounts[budget.value.owner] = token_amount{}; }));
+  amounts.erase(owner_id{warm::waived_budget_key});
   for (auto& entry : amounts) {
     WEIR_TRY(entry.second, kept_free(p, {budgets::budget_scope::kind::rent, entry.first.value, 0}));
   }

@@ -12,7 +12,11 @@ namespace weir {
 
 class plan_budgets {
 public:
-  plan_budgets(const service& frame, const deal_policy& policy) : service_{frame}, policy_{policy} {}
+  plan_budgets(const service& frame, const deal_policy& policy, bool requires_budget)
+      : service_{frame}, policy_{policy}, requires_budget_{requires_budget} {}
+
+  /// What keeps the plan from buying the node's first copy; see first_budget.hpp. Repairs and renewals never wait.
+  result<problem> find_missing_budget(const target_plan& p) const;
 
   /// Drops the intents that the node's or a user's budget does not cover, and sets `p.charges`. Returns the owners who
   /// must first be set apart so that the others of the piece get their deals.
@@ -58,6 +62,7 @@ private:
 
   const service& service_;
   const deal_policy& policy_;
+  bool requires_budget_;
   std::map<promise_key, budgets::owner_amounts> reserved_; ///< by the plans whose intents are not committed yet
   std::map<promise_key, std::pair<repair_rank, token_amount>>
       waiting_repairs_; ///< for the node's budget, with the price of a copy

@@ -9,6 +9,9 @@
 namespace weir {
 
 task<plan_outcome> warm_planner::plan(target_plan& p) {
+  WEIR_CO_TRY(const auto missing, budgets_.find_missing_budget(p));
+  if (missing.any())
+    co_return plan_outcome::wait(fail(missing.code, missing.message));
   WEIR_AWAIT(const auto shrunk, shrink_for_link(p));
   if (shrunk)
     co_return *shrunk;
