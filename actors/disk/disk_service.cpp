@@ -95,7 +95,7 @@ public:
   disk_service(std::shared_ptr<piece_shelf> shelf, disk_policy policy, std::function<std::uint64_t()> link_rate,
                car_sources sources)
       : service{{.events = {event_kind::content_active, event_kind::piece_built, event_kind::piece_restored,
-                            event_kind::piece_offloaded, event_kind::piece_retired},
+                            event_kind::piece_offloaded, event_kind::piece_retired, event_kind::archive_changed},
                  .parallel = 3,
                  .contents = content_events::per_set}},
         shelf_{std::move(shelf)}, policy_{std::move(policy)},
@@ -148,8 +148,10 @@ private:
   }
 
   void on_event(const event& e) override {
-    if (e.kind == event_kind::piece_offloaded || e.kind == event_kind::piece_restored
-        || (e.kind == event_kind::piece_retired && disk().forecast().pieces != 0))
+    if (e.kind == event_kind::archive_changed) // the seed words may have been shown
+      mark(room_item);
+    else if (e.kind == event_kind::piece_offloaded || e.kind == event_kind::piece_restored
+             || (e.kind == event_kind::piece_retired && disk().forecast().pieces != 0))
       mark(forecast_item);
     else if (e.kind == (offloads() ? event_kind::content_active : event_kind::piece_built)
              && current_epoch() != no_epoch)

@@ -12,6 +12,7 @@
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
+#include "actors/model/gate/unshown_words.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/model/replicas/replicas.hpp"
 #include "actors/model/verdict/verdict.hpp"
@@ -208,6 +209,9 @@ private:
 
   /// Without a file the time of writing is the earliest possible, so blocks are offloaded first.
   status add_local_file(const piece& p, std::uint64_t size) {
+    WEIR_TRY(const bool is_held, is_held_for_words(state_, p));
+    if (is_held)
+      return {};
     bool is_safe = true, has_new_versions = false;
     const auto wants_copies = [&](const content_set& set, std::uint32_t part) {
       const auto& c = set.sample;

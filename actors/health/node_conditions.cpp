@@ -60,6 +60,17 @@ result<std::vector<condition>> find_seed_problem(const health_node& node, const 
   return why.any() ? std::vector{condition::of(seed_unreadable, "node", "seed", why)} : std::vector<condition>{};
 }
 
+/// It ages only while providers can have data that nothing but this disk opens.
+result<std::vector<condition>> find_words_condition(const health_node& node, const records::reader& state,
+                                                    const std::set<std::string>& seeds) {
+  WEIR_TRY(auto why, find_unshown_words(state, node.env.archive.get(), seeds));
+  if (!why.any())
+    return std::vector<condition>{};
+  auto made = condition::of(seed_not_shown, "node", "seed", std::move(why));
+  made.ageing = node.options.has_network && !seeds.empty() ? ageing::calendar : ageing::none;
+  return std::vector{made};
+}
+
 /// It ages by the proof, so neither a restart nor a change of leader delays it.
 result<std::vector<condition>> find_unread_sets(const health_node& node, const records::reader& state) {
   const auto chain = evidence_of(node.env.world);
@@ -170,6 +181,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
       found.push_back(unknown_state(key, "The records cannot be read. " + more.error().message));
   };
   add("seed", find_seed_problem(node, *state, query.seeds));
+  add("words", find_words_condition(node, *state, query.seeds));
   add("pause", find_payment_pause(*state));
   add("policy", find_policy_differences(*state));
   add("vaults", find_vault_conditions(*state, query.now.wall));

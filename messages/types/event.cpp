@@ -165,7 +165,7 @@ constexpr std::array kinds{
     event_info{client_changed, "client.changed", "Deals of a tracked client changed, or could not be read."},
     event_info{member_diverged, "member.diverged", "A member's records differ from the cluster's."},
     event_info{archive_changed, "archive.changed",
-               "A stored setting or the cluster's policy changed, or the seed was replaced or shown."},
+               "A stored setting or the cluster's policy changed, or the seed was created, replaced or shown."},
     event_info{catalog_written, "catalog.written", "A piece was built that carries a part of the catalog."},
     event_info{catalog_problem, "catalog.problem",
                "The catalog cannot be stored or read back, or another node writes with this seed."},

@@ -50,6 +50,7 @@ def fill(api, watch):
     contents["encrypted"] = api.upload("encrypted", files_of("encrypted"), bucket="single", encryption="on")
     for name in ("first", "second", "offloaded", "encrypted"):
         watch.wait_for(event("content.active", contents[name]["id"]))
+    api.post("/api/v1/wallets/seed/show", {"yes": True})
     for name in ("offloaded", "encrypted"):
         piece = api.get(f"/api/v1/contents/{contents[name]['id']}")["deals"][0]["piece"]
         weir(api, "offload", contents[name]["id"])

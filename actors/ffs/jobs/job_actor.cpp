@@ -5,6 +5,7 @@
 #include "actors/ffs/patience.hpp"
 #include "actors/model/checks/requests.hpp"
 #include "actors/model/ffs/disowned.hpp"
+#include "actors/model/gate/unshown_words.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "actors/support/service/directory.hpp"
@@ -137,6 +138,8 @@ void job_state_of::check_before_release() {
   const bool local = c->value.local;
   if (!local && !(*e && (*e)->value.hot.enabled))
     return release();
+  if (const auto allowed = check_words_for_offload(*state, c->value.id); !allowed)
+    return release_refused(allowed.error(), local);
   d.directory->ask(self, confirm_copies::service, {}, confirm_copies{c->value.id})
       .then([this, local](const result<nothing>& confirmed) {
         confirmed ? release() : release_refused(confirmed.error(), local);

@@ -16,6 +16,9 @@ public:
   /// record may be one that is being created.
   void recover_keys();
 
+  /// Call it before a seed is created, whose addresses need no scan.
+  void before_new_seed() { scanner_.before_unscanned_key(); }
+
   result<wallet_address> find_default() const;
   /// Returns the default address, and creates it if the node has none.
   task<address> ensure_default();

@@ -1,9 +1,13 @@
 #include "actors/filecoin/wallet/seed_manager.hpp"
 
+#include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/encryption/seed_words.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "storage/ethereum/account.hpp"
+#include "storage/filecoin/mnemonic.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
@@ -80,7 +84,62 @@ status repair_seed(const records::reader& state, filecoin::keystore& keys, const
   return rewritten || rewritten.error().code == errc::not_found ? status{} : rewritten.error();
 }
 
+/// Whether words were shown, or the records have something that only a seed opens or pays.
+result<bool> depends_on_seed(const records::reader& state) {
+  WEIR_TRY(const auto settings, effective_archive_settings(state, nullptr));
+  WEIR_TRY(const auto seeds, seeds_in_use(state));
+  WEIR_TRY(const auto known_vaults, state.list<vaults::vault>(1));
+  WEIR_TRY(const bool has_account, warm::is_account_in_use(state));
+  return !settings.shown_seed.empty() || !seeds.empty() || !known_vaults.empty() || has_account;
+}
+
+/// Whether the records come from a keystore that is gone. A new seed would hide that loss.
+result<bool> has_lost_keys(const records::reader& state, const filecoin::keystore& keys) {
+  WEIR_TRY(const auto addresses, state.list<wallet_address>());
+  for (const auto& w : addresses)
+    if (!is_kept_elsewhere(w.value.addr) && !keys.load(w.value.addr))
+      return true;
+  WEIR_TRY(const auto shared, state.find<cluster::shared_key>("seed"));
+  return shared ? result<bool>{true} : depends_on_seed(state);
+}
+
 } // namespace
+
+status seed_manager::create_if_needed() {
+  const auto state = host_.newest();
+  WEIR_TRY(const auto settings, effective_archive_settings(*state, host_.env().archive.get()));
+  if (!keys_ || (!settings.encrypt && !settings.catalog))
+    return {};
+  // An error that names a file comes from a seed that was there.
+  if (const auto present = keys_->seed();
+      present || present.error().code != errc::not_found || !present.error().value.empty())
+    return {};
+  WEIR_TRY(const bool is_lost, has_lost_keys(*state, *keys_));
+  if (is_lost)
+    return {};
+  addresses_.before_new_seed();
+  filecoin::secret_bytes<filecoin::entropy_size> entropy;
+  host_.env().world.random(entropy.data);
+  WEIR_TRY(auto words, filecoin::words_of(entropy.view()));
+  const auto created = keys_->take_over(words, 0);
+  age::wipe(words);
+  is_unannounced_ = created.ok();
+  return to_status(created);
+}
+
+task<nothing> seed_manager::announce() {
+  const auto build = [this](const records::reader& state) -> result<transaction_builder> {
+    transaction_builder t;
+    // A leader may have stopped between the creation and this commit.
+    WEIR_TRY(const auto shared, state.find<cluster::shared_key>("seed"));
+    if (is_unannounced_ || (host_.env().cluster && !shared && keys_->seed()))
+      t.say(event_kind::archive_changed, new_seed_subject);
+    return t;
+  };
+  WEIR_AWAIT_CHECK(host_.commit(build));
+  is_unannounced_ = false;
+  co_return nothing{};
+}
 
 task<seed_answer> seed_manager::show(const show_seed& q) {
   WEIR_TRY(auto info, keys_->seed());
@@ -104,7 +163,9 @@ status seed_manager::may_restore(const restore_seed& q, const filecoin::seed_inf
   // A seed that `wallet new` made in place of a lost one does not keep the right words out.
   WEIR_TRY(const bool is_payer, pays_for_warm_storage(*host_.newest(), q.words));
   WEIR_TRY(const bool is_lost, is_lost_seed(*host_.newest(), *keys_, q.words));
-  if (now && now->id != restored.id && !q.replace && !is_payer && !is_lost)
+  // Nor does one that the node has created by itself and never used.
+  WEIR_TRY(const bool has_use, now && now->next == 0 ? depends_on_seed(*host_.newest()) : result<bool>{true});
+  if (now && now->id != restored.id && !q.replace && !is_payer && !is_lost && has_use)
     return fail(errc::already_exists,
                 "The node already has a different seed. Pass --replace (`replace`) to derive new keys from this one. "
                 "The existing keys and the old seed stay in the keystore.",

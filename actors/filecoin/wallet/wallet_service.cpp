@@ -1,9 +1,9 @@
 // The wallet's service (see wallet.hpp). It owns the parts of the wallet, and routes requests, events and passes to
 // them.
 //
-// There are two kinds of items. The pass of an address runs its next job: a settlement, an escrow request or a payment.
-// So an address runs one job at a time, and addresses do not wait for each other. The pass of an open message searches
-// for it on the chain, and pushes or replaces it. Ticks retry what fails.
+// One item creates the seed, and the others are of two kinds. The pass of an address runs its next job: a settlement,
+// an escrow request or a payment. So an address runs one job at a time, and addresses do not wait for each other. The
+// pass of an open message searches for it on the chain, and pushes or replaces it. Ticks retry what fails.
 #include "actors/filecoin/wallet/balance_reader.hpp"
 #include "actors/filecoin/wallet/datacap_checker.hpp"
 #include "actors/filecoin/wallet/escrow_manager.hpp"
@@ -16,6 +16,8 @@
 namespace weir {
 
 namespace {
+
+constexpr const char* seed_item = "seed";
 
 class wallet_service final : public service {
 public:
@@ -83,8 +85,9 @@ private:
 
 std::vector<event_kind> wallet_service::kinds() {
   using enum event_kind;
-  return {deal_intended, deal_proposed, deal_published, deal_activated, deal_active,      deal_rejected,  deal_failed,
-          deal_slashed,  deal_expired,  deal_reverted,  chain_reorg,    instance_created, deal_unresolved};
+  return {deal_intended, deal_proposed,    deal_published,  deal_activated, deal_active,
+          deal_rejected, deal_failed,      deal_slashed,    deal_expired,   deal_reverted,
+          chain_reorg,   instance_created, deal_unresolved, archive_changed};
 }
 
 wallet_service::wallet_service(std::shared_ptr<filecoin::keystore> keys, chain_actor chain, wallet_options options)
@@ -110,6 +113,8 @@ wallet_service::wallet_service(std::shared_ptr<filecoin::keystore> keys, chain_a
 
 status wallet_service::start(const records::reader& state) {
   addresses_.recover_keys();
+  std::ignore = seed_.create_if_needed(); // before the first request; the pass reports a failure and retries
+  mark(seed_item);
   auto deals = state.each<deal>([this](const stored<deal>& x) { reservations_.update(x.value); });
   WEIR_TRY(const auto messages, open_messages(state, env().clock->finalized()));
   for (const auto& m : messages)
@@ -125,6 +130,8 @@ void wallet_service::on_event(const event& e) {
     tracker_.recheck_landed();
   else if (e.kind == event_kind::instance_created)
     funder_.on_instance_created(e.subject);
+  else if (e.kind == event_kind::archive_changed)
+    mark(seed_item);
   else
     reservations_.refresh(deal_uuid{e.subject});
 }
@@ -138,6 +145,10 @@ void wallet_service::on_tick(epoch) {
 }
 
 task<nothing> wallet_service::reconcile(const std::string& key) {
+  if (key == seed_item) {
+    WEIR_CHECK(seed_.create_if_needed());
+    return seed_.announce();
+  }
   if (message_tracker::is_item(key))
     return tracker_.reconcile(key);
   if (sender_items_.contains(key))

@@ -44,6 +44,8 @@ std::span<const condition_kind> condition_kinds() {
        "Check `chain` in the configuration, and run `weir doctor`."},
       {payments_paused, "payments-paused", warning, "Payments are paused, so nothing is repaired or renewed.",
        "Make sure that the old node is off, and run `weir resume`."},
+      {seed_not_shown, "seed-not-shown", warning, "The seed words were never shown.",
+       "Run `weir wallet seed show --yes`, and keep the words away from this machine."},
       {warm_account, "warm-account", warning, "The account of warm storage needs attention.",
        "`weir warm` shows the account, and `weir wallet deposit AMOUNT` adds to it."},
       {deposit_blocked, "deposit-blocked", warning, "USDFC has been in the wallet for a day, and is not deposited.",

@@ -29,6 +29,7 @@ enum class condition_code : std::uint8_t {
   config_unmet,
   chain_unreachable,
   payments_paused,
+  seed_not_shown,
   warm_account,
   deposit_blocked,
   sync_failing,

@@ -81,7 +81,7 @@ name_coverage::name_coverage(const records::record_store& store, const records::
     : store_{&store}, state_{&state}, survey_{&review.survey}, stopping_{&stopping} {
   const auto reach = reach_of_recovery(review.survey, review.retrievable);
   through_ = unchanged_until_ = reach.through;
-  uses_lists_ = reach.uses_lists;
+  uses_lists_ = reach.uses_lists || !review.survey.state; // a node that never had a catalog writes them too
   if (reach.through == revision{} || review.retrievable.empty())
     return;
   through_time_ = review.retrievable.back().as_of;
@@ -97,7 +97,7 @@ result<name_coverage::piece_facts> name_coverage::facts_of(const cid& id) {
   piece_facts facts{p.value.bucket};
   facts.is_found = is_found && uses_lists_;
   if (facts.is_found) {
-    if (p.value.names.lineage == survey_->state->value.lineage)
+    if (p.value.names.lineage == (survey_->state ? survey_->state->value.lineage : std::string{}))
       facts.listed_at = p.value.names.at;
     const auto part = std::ranges::find(survey_->parts, id, &known_part::piece);
     facts.has_placements = facts.listed_at != revision{} || (part != survey_->parts.end() && part->is_retrievable);

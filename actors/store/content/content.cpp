@@ -4,6 +4,7 @@
 #include "actors/model/checks/requests.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/gate/unshown_words.hpp"
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/model/vaults/vault_records.hpp"
@@ -153,6 +154,8 @@ struct content_actor_state {
       return to_caf(planned.error());
     if (planned->empty())
       return current;
+    if (const auto allowed = check_words_for_offload(*d.look(), wanted.id); !allowed)
+      return to_caf(allowed.error());
     if (wanted.force) {
       const auto unlocked =
           check_copies_unlocked(*d.look(), wanted.id, clock_reading{d}, "The offload cannot skip the retrieval check.");

@@ -4,6 +4,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/piece_records.hpp"
 #include "actors/model/gate/early_release.hpp"
+#include "actors/model/gate/unshown_words.hpp"
 #include "actors/model/vaults/vault_records.hpp"
 #include "actors/store/content/local_copy_changes.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
@@ -76,7 +77,8 @@ status check_change(const records::reader& state, const change_local_copies& req
                     epoch head, first_check check) {
   if (request.restores)
     return {};
-  return request.early ? check_early_release(state, set.sample, head, check) : check_offloadable(state, set);
+  WEIR_CHECK(request.early ? check_early_release(state, set.sample, head, check) : check_offloadable(state, set));
+  return check_words_for_offload(state, set.sample.id);
 }
 
 result<plan> make_plan(const records::reader& state, const caller& who, change_local_copies request, epoch head) {

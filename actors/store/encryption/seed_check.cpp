@@ -5,29 +5,6 @@
 
 namespace weir {
 
-namespace {
-
-/// Follows the seeds that have replaced `seed`.
-result<bool> is_opened_by(const records::reader& state, std::string seed, const std::string& current) {
-  for (std::set<std::string> seen; seed != current && seen.insert(seed).second;) {
-    WEIR_TRY(const auto retired, state.find<retired_seed>(seed));
-    if (retired)
-      seed = retired->value.successor;
-  }
-  return seed == current;
-}
-
-} // namespace
-
-result<std::set<std::string>> seeds_in_use(const records::reader& state) {
-  std::set<std::string> seeds;
-  WEIR_CHECK(state.each<piece>([&seeds](const records::stored<piece>& p) {
-    if (p.value.encrypted && p.value.state != piece_state::retired)
-      seeds.insert(p.value.cipher.seed);
-  }));
-  return seeds;
-}
-
 result<problem> check_seed(const records::reader& state, const filecoin::keystore& keys,
                            const std::set<std::string>& needed) {
   const auto current = keys.seed();

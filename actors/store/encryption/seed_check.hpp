@@ -1,13 +1,8 @@
 #pragma once
 // Whether the node can read the seed that its data depends on. `weir store check` and the list of conditions share it.
-#include "actors/model/encryption/archive_records.hpp"
-
-#include <set>
+#include "actors/model/encryption/seed_words.hpp"
 
 namespace weir {
-
-/// The ids of the seeds of all encrypted pieces that are not retired. It reads every piece.
-result<std::set<std::string>> seeds_in_use(const records::reader& state);
 
 /// Reads the seed from the disk. It has a problem if it is damaged, if it is missing although the records depend on it,
 /// or if it does not open the pieces of one of `needed`. The error is that of reading the records.

@@ -28,7 +28,7 @@ constexpr std::size_t parallel_comparisons = 8, ids_per_request = 100;
 
 struct difference {
   std::string path;
-  std::string kind; ///< not-stored, only-stored, differs, unsafe, unreadable or unnamed
+  std::string kind; ///< not-stored, only-stored, differs, unsafe, unreadable, unnamed or no-words
   std::string detail{};
   std::string excluded_by{}; ///< the path at or above it that the backup leaves out
 };
@@ -94,7 +94,15 @@ public:
     return fatal_;
   }
 
-  /// With the catalog on, has the node read it back, and asks whether the seed words would recover the names.
+  /// No file is safe while the only key to its copies is on the node.
+  void check_words(const json::value& names) {
+    if (!names["lacksWords"].boolean())
+      return;
+    good_ = 0;
+    differences_.push_back({"", "no-words", fill("{detail} {fix}", names)});
+  }
+
+  /// Has the node read its catalog back, and asks whether the seed words would recover the names.
   status check_names(const resolved_name& name) {
     if (!differences_.empty() || !name.answer["summary"].has("names"))
       return {};
@@ -337,9 +345,12 @@ int report(context& c, const folder_comparison& compared, const backup_excludes&
                         + (found.detail.empty() ? "" : "  (" + found.detail + ")"));
   }
   report_excluded(c, excluded, left_out);
-  auto text = counted(compared.good_files(), "file") + " equal and safe";
+  auto text = counts.contains("no-words") ? "Keep the source: the seed words were never shown"
+                                          : counted(compared.good_files(), "file")
+                                                + (counts.contains("unnamed") ? " equal" : " equal and safe");
   for (const auto& [kind, count] : counts)
-    text += kind == "unnamed" ? "; names not recoverable yet" : "; " + std::to_string(count) + " " + kind;
+    if (kind != "no-words")
+      text += kind == "unnamed" ? "; names not recoverable yet" : "; " + std::to_string(count) + " " + kind;
   c.print(json::object({{"verified", counts.empty()},
                         {"files", compared.good_files()},
                         {"differences", compared.differences().size()}}),
@@ -377,6 +388,7 @@ result<int> run(context& c) {
   if (compared.good_files() == 0 && compared.differences().empty())
     return fail(errc::precondition, "The folder has no file to compare. Check that its disk is mounted.",
                 c.argument(1));
+  compared.check_words(name.answer["summary"]["names"]);
   if (c.given().get("from") != "provider")
     WEIR_CHECK(compared.probe_providers(name));
   WEIR_CHECK(compared.check_names(name));
@@ -389,7 +401,7 @@ std::vector<command> verify_commands() {
   return {{"verify NAME[@TIME][/PATH] DIR",
            "Compare a local folder or file, or s3://BUCKET/PREFIX at the node's [dataset_s3], with what is stored, and "
            "list the differences. The exit status is 0 only "
-           "if every file is equal and safe and, with the catalog on, the seed words would recover its name. Modes and "
+           "if every file is equal and safe, and the seed words were shown and would recover its name. Modes and "
            "times are not compared.",
            "photos ~/Pictures",
            verify_command::run,

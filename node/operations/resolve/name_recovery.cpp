@@ -2,6 +2,7 @@
 
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/model/contents/entry_content.hpp"
+#include "actors/model/encryption/seed_words.hpp"
 #include "actors/model/verdict/collection_sets.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "storage/datasets/name_escape.hpp"
@@ -17,21 +18,25 @@ void name_recovery::describe(schema::builder& f) {
   f("keptUntil", kept_until, "When the catalog's deals end, if the names rest on it.");
   f("detail", detail);
   f("fix", fix);
+  f("lacksWords", lacks_words, "The seed words were never shown, so nothing is recoverable.").omit_empty();
 }
 
 result<std::unique_ptr<name_recovery_check>> name_recovery_check::open(const context& c, const records::reader& state,
                                                                        const resolved_name& name) {
   const auto& actors = c.node->actors;
   WEIR_TRY(const auto settings, effective_archive_settings(state, actors.archive.get()));
-  if (!settings.catalog || name.kind == "pin" || name.kind == "cid")
+  WEIR_TRY(const auto seeds, settings.encrypt || settings.catalog ? std::set<std::string>{} : seeds_in_use(state));
+  WEIR_TRY(auto unshown, find_unshown_words(state, actors.archive.get(), seeds));
+  const bool is_demo = c.node->options.is_simulated && !settings.catalog && !unshown.any();
+  if (is_demo || name.kind == "pin" || name.kind == "cid")
     return std::unique_ptr<name_recovery_check>{};
   WEIR_TRY(auto review, recovery::review_catalog(*c.node->commits.records, state, *actors.archive, *actors.stopping));
-  return std::make_unique<name_recovery_check>(c, state, name, std::move(review));
+  return std::make_unique<name_recovery_check>(c, state, name, std::move(review), std::move(unshown));
 }
 
 name_recovery_check::name_recovery_check(const context& c, const records::reader& state, const resolved_name& name,
-                                         recovery::catalog_review review)
-    : c_{c}, state_{state}, name_{name}, review_{std::move(review)},
+                                         recovery::catalog_review review, problem unshown_words)
+    : c_{c}, state_{state}, name_{name}, review_{std::move(review)}, unshown_words_{std::move(unshown_words)},
       coverage_{*c.node->commits.records, state, review_, *c.node->actors.stopping}, assess_{state, evidence_for(c)} {}
 
 status name_recovery_check::count(bool is_covered, const content_id& id, const std::string& label) {
@@ -108,6 +113,12 @@ result<bool> name_recovery_check::is_rebuilt_from_index() {
 }
 
 result<name_recovery> name_recovery_check::finish() {
+  if (unshown_words_.any())
+    return name_recovery{.missing = std::max<std::uint64_t>(found_.missing, 1),
+                         .waiting = found_.waiting,
+                         .detail = unshown_words_.message,
+                         .fix = show_words_remedy,
+                         .lacks_words = true};
   WEIR_TRY(const bool has_name, covers_name());
   WEIR_TRY(const bool has_rules, has_name&& name_.kind == "collection" && found_.missing + found_.waiting == 0
                                      ? coverage_.covers_rules(collection_id{name_.id}, name_.path)
@@ -147,7 +158,9 @@ result<name_recovery> name_recovery_check::finish() {
     found_.detail += "the providers do not know of a changed rule or hold.";
   else
     found_.detail += "the providers do not know of a deletion or a rename.";
-  if (!c_.who.admin)
+  if (!review_.settings.catalog)
+    found_.fix = "The catalog is off. The operator must start the node once with --catalog.";
+  else if (!c_.who.admin)
     found_.fix = "Ask the operator to run `weir catalog write`.";
   else if (rival != nullptr)
     found_.fix = recovery::foreign_piece_fix;

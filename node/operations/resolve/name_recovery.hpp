@@ -11,11 +11,12 @@ namespace weir::api {
 /// Applies `name_coverage` to the parts of one name. Every function blocks.
 class name_recovery_check {
 public:
-  /// Null if the catalog is off. The arguments must outlive it.
+  /// Null for a name without copies, and on a simulated chain without a catalog unless the seed words were never shown.
+  /// The arguments must outlive it.
   static result<std::unique_ptr<name_recovery_check>> open(const context& c, const records::reader& state,
                                                            const resolved_name& name);
   name_recovery_check(const context& c, const records::reader& state, const resolved_name& name,
-                      recovery::catalog_review review);
+                      recovery::catalog_review review, problem unshown_words);
   name_recovery_check(const name_recovery_check&) = delete;
   name_recovery_check& operator=(const name_recovery_check&) = delete;
 
@@ -39,6 +40,7 @@ private:
   const records::reader& state_;
   const resolved_name& name_;
   recovery::catalog_review review_;
+  problem unshown_words_;
   recovery::name_coverage coverage_;
   assessor assess_;
   name_recovery found_;

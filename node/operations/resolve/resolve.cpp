@@ -35,7 +35,7 @@ void name_summary::describe(schema::builder& f) {
   f("cost", cost, "With `cost`: the contents' share of the price of their current deals, in attoFIL.").omit_empty();
   f("rent", rent, "With `cost`: their share of the rent of warm copies, in attoUSDFC per month.").omit_empty();
   f("parts", parts, "With `parts`: the ids of the contents that hold the data.").omit_empty();
-  f("names", names, "With `names`, if the catalog is on.").omit_empty();
+  f("names", names, "With `names`. A devnet without a catalog leaves it out.").omit_empty();
   f("oldVersionsCost", old_versions_cost, "With `cost`: the same for the contents that only old versions have.")
       .omit_empty();
   f("oldVersionsRent", old_versions_rent, "With `cost`: the rent of those contents.").omit_empty();

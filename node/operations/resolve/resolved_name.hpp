@@ -20,6 +20,7 @@ struct name_recovery {
   std::vector<std::string> examples;
   std::optional<unix_ms> kept_until;
   std::string detail, fix;
+  bool lacks_words = false;
   void describe(schema::builder& f);
 };
 

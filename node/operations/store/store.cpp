@@ -2,6 +2,7 @@
 #include "actors/disk/car_check.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/encryption/archive_context.hpp"
+#include "actors/model/gate/unshown_words.hpp"
 #include "actors/recovery/deletions/held_deletion_service.hpp"
 #include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/store/holdings/room_requests.hpp"
@@ -191,6 +192,7 @@ status add_held_deletions(const records::reader& state, std::vector<held_release
 task<held_list> list_held(const context& c, const no_request&) {
   return c.run_blocking(pool_lane::read, [state = c.newest(), held = c.node->actors.held]() -> result<held_list> {
     auto items = held ? held->list() : std::vector<held_release>{};
+    WEIR_CHECK(add_pieces_held_for_words(*state, items));
     WEIR_CHECK(add_held_deletions(*state, items));
     std::ranges::sort(items, {}, [](const held_release& item) { return std::tie(item.kind, item.subject); });
     return held_list{std::move(items)};

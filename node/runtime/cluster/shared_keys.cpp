@@ -1,6 +1,7 @@
 #include "node/runtime/cluster/shared_keys.hpp"
 
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/encryption/seed_words.hpp"
 #include "messages/support/log.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/file.hpp"
@@ -117,6 +118,9 @@ status shared_keys::share_for(transaction& t) const {
   records::transaction_builder keys;
   for (const auto& m : t.mutations)
     WEIR_CHECK(share_change(keys, m));
+  for (const auto& e : t.events)
+    if (e.kind == event_kind::archive_changed && e.subject == new_seed_subject)
+      WEIR_CHECK(share_seed(keys));
   for (auto& m : keys.take().mutations)
     t.mutations.push_back(std::move(m));
   return {};

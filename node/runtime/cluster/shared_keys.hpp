@@ -15,7 +15,8 @@ public:
 
   /// Adds every key of this node to the transaction.
   status share_all(records::transaction_builder& t) const;
-  /// Adds the keys of the addresses and IPNS names that the transaction creates, and removes those that it deletes.
+  /// Adds the seed and the keys of the addresses and IPNS names that the transaction creates, and removes those that it
+  /// deletes.
   status share_for(transaction& t) const;
 
   /// Writes the key files that are missing. The seed of a leader is left alone, because its wallet is ahead.

@@ -46,6 +46,7 @@ def pass_through_a_small_disk(folder: pathlib.Path, *options: str) -> None:
     address = TokenRecorder()
     with sender(folder, DISK_MIB, address=address) as site:
         site.set_providers({"paused": "on"})
+        site.node.api.post("/api/v1/wallets/seed/show", {"yes": True})
         site.prepare(FILES, FILE_SIZE, "1MiB", *options)
         site.replicate(1, "--max-pending", 0)
         send_all(site)

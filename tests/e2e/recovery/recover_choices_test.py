@@ -222,7 +222,7 @@ def a_warm_node_takes_its_words_after_a_mistaken_new_seed(folder: pathlib.Path) 
         site.await_safe(site.add("in new sets", copies=4))
         check("unclaimed-warm-sets" not in warnings(recover(cluster, words, "--dry-run")), "the node has changed its tag")
 
-        cluster.options = [option for option in cluster.options if option not in (*WARM, "--encrypt")]
+        cluster.options = [option for option in cluster.options if option not in (*WARM, "--encrypt", "--catalog")]
         empty = cluster.node("empty").restart().api
         check(len(empty.post("/api/v1/wallets/restore", {"words": words})["addresses"]) == 1, "an empty node refused the words")
 

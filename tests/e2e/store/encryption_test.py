@@ -140,9 +140,9 @@ def nine_tenths_cost_one_piece_and_a_large_file_is_split(folder: pathlib.Path) -
 
 
 def a_bucket_waits_for_a_seed_and_is_never_packed_plain(folder: pathlib.Path) -> None:
-    with Cluster(folder, 1, "--encrypt", chain=False) as cluster:
+    with Cluster(folder, 1, "--no-encrypt", "--no-catalog", chain=False) as cluster:
         api = cluster.members[0].api
-        content = add(api, "early")
+        content = add(api, "early", encryption="on")
         close_buckets(api, [content])
         bucket = f"/api/v1/buckets/{content_of(api, content)['bucket']}"
         eventually(lambda: "weir wallet new" in api.get(bucket)["problem"]["message"], "the bucket's problem")
@@ -201,6 +201,7 @@ def a_tenant_cannot_make_deals_for_the_encrypted_data_of_others(folder: pathlib.
         refused_call("forbidden", tenant.push, piece_of(api, content)["root"], COLD, importDeals=[str(deal["id"])])
         check(len(api.get("/api/v1/pieces")["items"]) == 1, "the tenant has a piece")
 
+        api.post("/api/v1/wallets/seed/show", {"yes": True})
         encrypted, on = tenant.stage(secret("own")), {**COLD, "cold": {"enabled": True, "encryption": "on"}}
         tenant.done(tenant.push(encrypted, on))
         check_nothing_leaks(api, api.get("/api/v1/contents", cid=encrypted)["items"])

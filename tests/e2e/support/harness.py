@@ -83,6 +83,14 @@ class Process:
         self.log = folder.parent / f"{folder.name}.log"
         self.child = None
         self.addresses = {}
+        self.shows_words = True  # once, if it is started with --encrypt or --catalog, as its operator would
+
+    def show_words(self):
+        """A node that has no seed, or that a test has made fail, does not show them."""
+        token = self.folder / "admin-token"
+        headers = {"Authorization": f"Bearer {token.read_text().strip()}"} if token.exists() else {}
+        with contextlib.suppress(OSError):
+            Api(self.addresses["api"]).request("POST", "/api/v1/wallets/seed/show", {"yes": True}, headers, raw=True)
 
     def start(self, **environment):
         (self.folder / "addresses.json").unlink(missing_ok=True)
@@ -100,6 +108,9 @@ class Process:
             with contextlib.suppress(FileNotFoundError, json.JSONDecodeError):
                 self.addresses = json.loads(path.read_text())
                 programs[self.addresses.get("api")] = self.child.args[0]
+                if self.shows_words and {"--encrypt", "--catalog"} & set(self.child.args):
+                    self.shows_words = False
+                    self.show_words()
                 return True
             time.sleep(0.01)  # Popen.wait would wake five times in this time.
             if self.child.poll() is not None:

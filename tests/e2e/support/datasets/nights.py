@@ -159,6 +159,7 @@ def replicated_survey(folder: pathlib.Path, *options: str, prepare: tuple[str, .
         survey = Survey(cluster, cluster.members[0].api, source)
         wallet = survey.api.post("/api/v1/wallets", {"name": "default"})["addr"]
         cluster.control.post("/devnet/fund", {"address": wallet, "amount": "1000FIL"})
+        survey.api.post("/api/v1/wallets/seed/show", {"yes": True})
         weir(survey.api, "prep", "start", "--name", "survey", "--path", source, "--deal-size", "4MiB", "--watch", *prepare)
         weir(survey.api, "rep", "start", "--dataset-id", "survey", "--min-replicas", 1, "--allow-padding", *replicate)
         survey.settle()

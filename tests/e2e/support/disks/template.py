@@ -46,6 +46,7 @@ class Template:
         self.start(node)
         self.address = self.api.post("/api/v1/wallets", {"name": "default"})["addr"]
         cluster.control.post("/devnet/fund", {"address": self.address, "amount": "1000FIL"})
+        self.api.post("/api/v1/wallets/seed/show", {"yes": True})
         self.add_piece_with_deals("plain")
         self.add_piece_with_deals("encrypted", "--encrypt")
         self.api.request("PUT", "/api/v1/deal-making", {"enabled": False})

@@ -55,7 +55,9 @@ class Rig:
 
     def start(self, *options: object, funded: bool = True) -> Member:
         self.node = self.cluster.node("node", *self.options("node"), *options).restart()
-        if self.cluster.devnet:
+        if not self.cluster.devnet:
+            self.node.show_words()
+        else:
             self.address = self.api.post("/api/v1/wallets", {"name": "default"})["addr"]
             if funded:
                 self.fund()
@@ -64,6 +66,8 @@ class Rig:
     def start_cluster(self, size: int, *options: object) -> list[Member]:
         members = [self.cluster.add(*self.options(name), "--metric-interval", "100ms", *options) for name in "abc"[:size]]
         self.node = members[0]
+        if not self.cluster.devnet:
+            self.node.show_words()
         return members
 
     def fund(self) -> None:

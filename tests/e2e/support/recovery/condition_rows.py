@@ -24,6 +24,15 @@ def a_recovered_node(rig: Rig) -> Steps:
     rig.weir("resume")
 
 
+@row("seed-not-shown", "warning", chain=False)
+def a_node_has_created_its_seed(rig: Rig) -> Steps:
+    rig.node = rig.cluster.node("node", *rig.options("node"), "--encrypt")
+    rig.node.shows_words = False
+    rig.node.restart()
+    yield
+    seed_words(rig.api)
+
+
 @row("deletion-held", "warning", cause="data-blocked")
 def a_deletion_waits_for_a_write_with_too_few_providers(rig: Rig) -> Steps:
     rig.start()

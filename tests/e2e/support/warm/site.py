@@ -93,6 +93,7 @@ def warm_site(folder: pathlib.Path, amount: str = "10USDFC", *options: object) -
         with devnet_node(folder, *WARM, *options, "--public-url", f"http://127.0.0.1:{closed.getsockname()[1]}") as (_, api, _):
             site = Site(api)
             site.deposit(amount)
+            api.post("/api/v1/wallets/seed/show", {"yes": True})  # or nothing that is encrypted is offloaded
             yield site
 
 
