@@ -12,6 +12,7 @@ import subprocess
 import sys
 
 sys.path.insert(0, str(pathlib.Path(__file__).resolve().parent.parent / "e2e"))
+from support.accounts.users import As
 from support.harness import Api, check, devnet_node, run_tests, test_tree
 from isolation import enter_own_namespace
 from packages import python_with
@@ -63,7 +64,9 @@ def ids_of_existing_objects(folder):
     with devnet_node(folder) as (node, api, watch):
         files = test_tree(1, files=2)
         content = api.upload("sample", files)
-        instance = api.post("/api/v1/ffs/instances", {"name": "sample"})["id"]
+        made = api.post("/api/v1/ffs/instances", {"name": "sample"})
+        instance = made["id"]
+        As(api, made["token"]).upload("sample", files)
         ffs = f"/api/v1/ffs/instances/{instance}"
         job = api.request("PUT", f"{ffs}/cids/{content['cid']}", {})["job"]
         hook = api.post(f"{ffs}/webhooks", {"url": "https://hooks.invalid/"})["id"]

@@ -1,7 +1,6 @@
 // Blocks that are here without a content become one, so that deals can be made of it.
 #include "actors/ffs/cold/cold_fil_state.hpp"
 #include "actors/ffs/hot/tenant_access.hpp"
-#include "actors/ffs/hot/tenant_encryption.hpp"
 #include "actors/ffs/patience.hpp"
 #include "actors/store/content/adopt.hpp"
 #include "actors/store/content/changes.hpp"
@@ -31,17 +30,7 @@ adopter_actor::behavior_type adopter(adopter_actor::pointer self, std::shared_pt
             };
             if (auto allowed = check_tenant_dag(d.commits.records, ledger->blocks(), tenant, root, go_on); !allowed)
               return to_caf(allowed.error());
-            const auto plain =
-                check_no_encrypted_blocks(d.commits.records, d.archive.get(), ledger->blocks(), tenant, root, go_on);
-            // The adoption reports missing and damaged blocks.
-            if (!plain && plain.error().code != errc::not_found && plain.error().code != errc::corrupt)
-              return to_caf(plain.error());
-            auto adopted_dag = adopt(*ledger, id, root, go_on);
-            if (adopted_dag && !plain) { // the block has arrived since, and the rest of the DAG is unchecked
-              std::ignore = let_go_of(*ledger, id);
-              return to_caf(plain.error());
-            }
-            return reply(std::move(adopted_dag));
+            return reply(adopt(*ledger, id, root, go_on));
           },
           [self, ledger](atom::abort, const content_id& id) -> caf::result<nothing> {
             self->quit();

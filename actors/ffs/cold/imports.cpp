@@ -63,16 +63,16 @@ result<std::optional<content>> packed_content(const records::reader& state, cons
 status add_place(const records::reader& state, const import_order& order, transaction_builder& t,
                  std::optional<content>& like, job_moment at) {
   auto& d = order.deals.front().what;
+  WEIR_TRY(auto before, state.find<piece>(d.piece));
+  if (before && before->value.encrypted) // first, so that the error does not tell whether the CID is in it
+    return fail(errc::forbidden, "The deals of an encrypted piece cannot be imported. Stage the data instead.",
+                d.piece.text());
   WEIR_TRY(auto known, known_place(state, order.cid, d.piece));
   if (!known && d.label != order.cid.text())
     return fail(errc::invalid_argument, "The deal's label is not this CID, and the piece is unknown to this node.",
                 d.label, order.cid.text());
   if (known && known->parts > 1)
     return fail(errc::unsupported, "The CID spans several pieces, so its deals cannot be imported.", order.cid.text());
-  WEIR_TRY(auto before, state.find<piece>(d.piece));
-  if (before && before->value.encrypted)
-    return fail(errc::forbidden, "The deals of an encrypted piece cannot be imported. Stage the data instead.",
-                d.piece.text());
   auto p = before ? before->value : piece{};
   if (!before) {
     p.cid = d.piece;

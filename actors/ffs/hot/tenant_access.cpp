@@ -5,19 +5,12 @@
 #include "actors/store/holdings/pin_holders.hpp"
 #include "actors/store/holdings/unpinned.hpp"
 #include "actors/store/retrieval/block_search.hpp"
-#include "messages/types/accounts.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/hash/cid_names.hpp"
 
 namespace weir::ffs {
 
 namespace {
-
-/// An error counts as an account, which keeps the owner's data closed.
-bool lacks_account(const records::reader& state, const owner_id& owner) {
-  const auto account = state.find<accounts::user>(owner);
-  return account && !*account;
-}
 
 /// The contents with this CID in either version, including removed ones.
 result<std::vector<content>> contents_with_root(const records::reader& state, const cid& root) {
@@ -37,16 +30,12 @@ result<std::vector<content>> contents_with_root(const records::reader& state, co
 result<bool> is_open_to_tenant(const std::shared_ptr<records::record_store>& records, const instance_id& tenant,
                                const cid& root) {
   const auto state = records->snapshot();
-  WEIR_TRY(const auto any_account, state->list<accounts::user>(1));
-  if (any_account.empty())
-    return true;
   WEIR_TRY(const auto entry, state->find<cid_entry>({tenant, root}));
   if (entry && entry->value.hot.enabled && entry->value.hot.layer == own_layer)
     return true;
   WEIR_TRY(const auto contents, contents_with_root(*state, root));
   for (const auto& c : contents)
-    if (!c.unverified
-        && (c.owner == owner_of(tenant) || (c.state != content_state::removed && lacks_account(*state, c.owner))))
+    if (!c.unverified && c.owner == owner_of(tenant))
       return true;
   return public_blocks{records}.contains_dag(root);
 }
@@ -57,9 +46,8 @@ status check_tenant_dag(const std::shared_ptr<records::record_store>& records, b
   if (is_open)
     return {};
   const public_blocks published{records};
-  const search_scope scope{.owner = owner_of(tenant), .instance = tenant, .also = [&records](const owner_id& owner) {
-                             return lacks_account(*records->snapshot(), owner);
-                           }};
+  const auto own = owner_of(tenant);
+  const search_scope scope{.owner = own, .instance = tenant, .also = [&own](const owner_id& of) { return of == own; }};
   bytes block;
   return walk_dag(root, [&](const cid& id, std::vector<cid>& links) -> status {
     WEIR_CHECK(go_on());
@@ -90,9 +78,9 @@ status check_tenant_import(const std::shared_ptr<records::record_store>& records
   const auto state = records->snapshot();
   WEIR_TRY(const auto contents, contents_with_root(*state, root));
   for (const auto& c : contents)
-    if (!lacks_account(*state, c.owner))
+    if (instance_of(c.owner).value.empty())
       return refusal;
-  if (!contents.empty()) // imported before, or removed by an owner without an account
+  if (!contents.empty()) // an instance's: the import gets only what is in the deal's plain piece, which is public
     return {};
   WEIR_TRY(const auto holders, holders_of_block(*records, root, {}, 1));
   WEIR_TRY(const auto places, block_index{records}.find(root));

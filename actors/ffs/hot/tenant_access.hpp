@@ -1,6 +1,6 @@
 #pragma once
-// Which of the node's blocks an FFS instance may take by naming their CID: its own, public ones, and those of owners
-// without an account, which are the operator and the other instances. Any other block looks missing.
+// Which of the node's blocks an FFS instance may take by naming their CID: its own and public ones. Any other block
+// looks missing.
 // All functions may be called from any thread.
 #include "storage/blocks/block_io.hpp"
 #include "storage/records/store.hpp"
@@ -10,7 +10,7 @@
 
 namespace weir::ffs {
 
-/// Whether the records alone show that the instance may have the whole DAG. Always true on a node without accounts.
+/// Whether the records alone show that the instance may have the whole DAG.
 result<bool> is_open_to_tenant(const std::shared_ptr<records::record_store>& records, const instance_id& tenant,
                                const cid& root);
 
@@ -18,8 +18,8 @@ result<bool> is_open_to_tenant(const std::shared_ptr<records::record_store>& rec
 status check_tenant_dag(const std::shared_ptr<records::record_store>& records, block_source& blocks,
                         const instance_id& tenant, const cid& root, const std::function<status()>& go_on);
 
-/// Refuses to import deals for a CID that the node knows and that is not open to the instance, because the imported
-/// content would be read from the local blocks.
+/// Refuses to import deals for a CID that the node knows and that is not open to the instance, unless only instances
+/// store it. The imported content would be read from the local blocks.
 status check_tenant_import(const std::shared_ptr<records::record_store>& records, const instance_id& tenant,
                            const cid& root);
 

@@ -106,9 +106,11 @@ TEST_F(ffs_deletion, an_upload_that_was_open_becomes_no_content) {
 /// The layer has the order already when the instance goes.
 TEST_F(ffs_deletion, a_pin_that_comes_too_late_goes_again) {
   auto id = stage(a, random_bytes(1000));
+  const auto data = random_bytes(1000);
+  stage(a, data);
+  auto kept = upload("kept", data);
   close(a);
   ASSERT_TRUE(drop(a));
-  auto kept = upload("kept", random_bytes(1000));
   domain d;
   d.commits.records = records;
   auto layer = ffs::spawn_hot_store(sys, d, nullptr, domain_tree.keeper);

@@ -148,7 +148,10 @@ TEST_F(ffs_quotas, cold_bytes_count_although_only_providers_have_them) {
 }
 
 TEST_F(ffs_quotas, what_is_refused_as_too_much_is_held_by_nobody) {
-  auto theirs = try_stage(b, random_bytes(100'000));
+  const auto data = random_bytes(100'000);
+  auto theirs = try_stage(b, data);
+  const auto own = try_stage(a, data); // an instance finds only blocks that it has had
+  ASSERT_TRUE(ask<content>(domain_tree.content, remove_content{{}, own->id}));
   limit(a, 1000, no_limit);
   auto config = both();
   config.hot.enabled = false;

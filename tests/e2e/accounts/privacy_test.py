@@ -84,7 +84,7 @@ def a_content_that_joins_another_owners_segment_shows_nothing_of_it(folder):
         check(failure(carol.request, "GET", f"/deals/info/{deal['id']}", None, None, True)[0] == 403, "a stranger reads the deal")
 
 
-def a_tenant_takes_only_what_no_account_keeps_private(folder):
+def a_tenant_takes_only_its_own_and_public_data(folder):
     with devnet_node(folder) as (_, api, watch):
         alice, tenant, other = create(api, "alice"), Tenant(api, "a"), Tenant(api, "b")
         private = alice.upload("tree", {"a": b"private a", "b": b"private b"}, copies=1)
@@ -92,14 +92,16 @@ def a_tenant_takes_only_what_no_account_keeps_private(folder):
         store_in_deals(api, watch, [private, of_operator])
         inner, shared = (api.get(f"/api/v1/contents/{c['id']}/files")["entries"][0]["cid"] for c in (private, of_operator))
         deal = api.get("/api/v1/deals")["items"][0]
-        refused("forbidden", tenant.push, private["cid"], HOT, importDeals=[deal["id"]])
-        refused("forbidden", tenant.push, NEUTRAL, HOT, importDeals=[deal["id"]])
-        for cid in (private["cid"], inner):
+        for cid in (private["cid"], of_operator["cid"], NEUTRAL):
+            refused("forbidden", tenant.push, cid, HOT, importDeals=[deal["id"]])
+        for cid in (private["cid"], inner, of_operator["cid"], shared, other.stage(b"staged")):
             for config in (HOT, COLD):
                 tenant.failed(tenant.push(cid, config, override=True), "not-found")
-        for cid, data in ((shared, b"shared a"), (other.stage(b"staged"), b"staged")):
-            tenant.done(tenant.push(cid, HOT))
-            check(tenant.data(cid) == data, "the data of an owner without an account")
+        public = api.upload("public", {"": b"public"})["cid"]
+        api.post("/api/v1/public-roots", {"cid": public})
+        for cid, data in ((public, b"public"), (tenant.stage(b"staged"), b"staged")):
+            tenant.done(tenant.push(cid, HOT, override=True))
+            check(tenant.data(cid) == data, "public data, or its own")
         alice.request("DELETE", f"/api/v1/contents/{private['id']}")
         tenant.failed(tenant.push(private["cid"], HOT, override=True), "not-found")
 
@@ -198,5 +200,5 @@ def a_full_disk_shows_its_path_only_to_the_operator(folder):
 if __name__ == "__main__":
     run_tests([a_shared_piece_has_a_neutral_label_and_separate_segments,
                a_content_that_joins_another_owners_segment_shows_nothing_of_it,
-               a_tenant_takes_only_what_no_account_keeps_private, an_imported_deal_gives_only_the_blocks_of_its_piece,
+               a_tenant_takes_only_its_own_and_public_data, an_imported_deal_gives_only_the_blocks_of_its_piece,
                a_single_deal_gives_no_right_to_the_cid_that_it_names, a_full_disk_shows_its_path_only_to_the_operator])

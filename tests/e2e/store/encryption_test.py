@@ -16,6 +16,7 @@ from support.cluster.fixture import Cluster
 from support.contents.encryption import (add, await_active, close_buckets, content_of, decrypt_with_age, download, export_identities,
                                          piece_of, read_from_provider, replace_seed, secret, store)
 from support.harness import CRASHED, Api, Watch, check, devnet_node, run_tests, weir, write_tree
+from support.ipfs import ipld
 from support.node.faults import event, refused, run_weir
 from support.polling import eventually
 from support.values import Json
@@ -191,14 +192,16 @@ def a_tenant_cannot_make_deals_for_the_encrypted_data_of_others(folder: pathlib.
     with devnet_node(folder) as (_, api, _):
         content = api.upload("secret-folder", {"inner": secret("inner")}, copies=1, encryption="on")
         inner = weir(api, "ls", content["cid"])[0]["cid"]
-        tenant = Tenant(api)
+        tenant, absent = Tenant(api), ipld.text(ipld.block(ipld.RAW, b"absent")[0])
         for packed in (False, True):
-            refused_call("forbidden", tenant.push, content["cid"], COLD)
-            tenant.failed(tenant.push(inner, COLD, override=True), "forbidden")
+            errors = {json.dumps(tenant.failed(tenant.push(cid, COLD, override=True), "not-found")["err"]).replace(cid, "CID")
+                      for cid in (content["cid"], inner, absent)}
+            check(len(errors) == 1, f"the errors tell which data the node has: {errors}")
             if not packed:
                 store(api, content)
         deal = content_of(api, content)["deals"][0]
-        refused_call("forbidden", tenant.push, piece_of(api, content)["root"], COLD, importDeals=[str(deal["id"])])
+        for cid in (piece_of(api, content)["root"], content["cid"], absent):
+            refused_call("forbidden", tenant.push, cid, COLD, override=True, importDeals=[str(deal["id"])])
         check(len(api.get("/api/v1/pieces")["items"]) == 1, "the tenant has a piece")
 
         api.post("/api/v1/wallets/seed/show", {"yes": True})
