@@ -9,7 +9,7 @@
 
 namespace weir::accounts {
 
-/// What the operator lets a user ask of the node. The default of each member is no limit.
+/// What the operator lets a user ask of the node. By default only the length of a lock is limited.
 struct user_limits {
   static constexpr std::uint32_t governance = 1, compliance = 2, legal_hold = 4;
   std::uint32_t max_copies = 0;

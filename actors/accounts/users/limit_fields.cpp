@@ -55,7 +55,7 @@ limits_view limits_view::of(const user_limits& limits) {
 
 void limits_view::describe(schema::builder& f) {
   f("maxCopies", max_copies, "Of each content; 0 is no limit.");
-  f("maxLock", max_lock_s, "The longest retention, in seconds; 0 is 100 years.");
+  f("maxLock", max_lock_s, "The longest retention, in seconds; 0 is the default of 400 days.");
   f("lockModes", lock_modes, "The locks that the user may set.");
   f("storageKinds", storage_kinds, "The kinds of storage that the user may use.");
 }
@@ -83,7 +83,7 @@ result<user_limits> limits_change::applied_to(user_limits limits) const {
 void limits_change::describe(schema::builder& f) {
   f("maxCopies", max_copies, "The most copies of a content; 0 is no limit. Operator only.")
       .range(0, content_options{}.max_copies);
-  f("maxLock", max_lock_s, "The longest retention; 0 is 100 years. Operator only.")
+  f("maxLock", max_lock_s, "The longest retention; 0 is the default of 400 days. Operator only.")
       .in(schema::unit::seconds)
       .range(0, accounts::max_lock_s);
   f("lockModes", lock_modes, "The allowed locks: any of governance, compliance and legal-hold, or none. Operator only.")

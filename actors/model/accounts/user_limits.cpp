@@ -6,6 +6,14 @@ namespace weir::accounts {
 
 namespace {
 
+/// Not even the operator can end a lock in compliance mode. A year's retention fits, with the margin that backup tools
+/// add to it.
+constexpr std::uint64_t default_max_lock_s = 400ULL * 86'400;
+
+std::uint64_t effective_max_lock(std::uint64_t seconds) {
+  return seconds == 0 ? default_max_lock_s : seconds;
+}
+
 error beyond_user_limit(const std::string& rule, std::string value = {}, std::string limit = {}) {
   return fail(errc::forbidden, "This user " + rule + ". The operator can change that with `weir user set`.",
               std::move(value), std::move(limit));
@@ -15,14 +23,13 @@ error beyond_user_limit(const std::string& rule, std::string value = {}, std::st
 
 std::string max_lock_text(std::uint64_t seconds) {
   constexpr std::uint64_t day = 86'400;
-  if (seconds == 0)
-    return "100y";
+  seconds = effective_max_lock(seconds);
   return seconds % day == 0 ? std::to_string(seconds / day) + "d" : std::to_string(seconds) + "s";
 }
 
 result<user_limits> limits_of(const records::reader& state, const owner_id& owner) {
   if (is_operator(owner))
-    return user_limits{};
+    return user_limits{.max_lock_s = max_lock_s};
   WEIR_TRY(const auto account, state.find<user>(owner));
   return account ? account->value.limits : user_limits{};
 }
@@ -49,7 +56,7 @@ status check_retention(const user_limits& limits, lock_mode mode, std::uint64_t 
   const bool is_compliance = mode == lock_mode::compliance;
   if ((limits.denied_locks & (is_compliance ? user_limits::compliance : user_limits::governance)) != 0)
     return beyond_user_limit(is_compliance ? "may not lock in compliance mode" : "may not lock in governance mode");
-  if (limits.max_lock_s != 0 && seconds > limits.max_lock_s)
+  if (seconds > effective_max_lock(limits.max_lock_s))
     return beyond_user_limit("may not lock for longer than " + max_lock_text(limits.max_lock_s));
   return {};
 }

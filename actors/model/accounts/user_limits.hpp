@@ -13,7 +13,7 @@ inline constexpr std::uint64_t max_lock_s = 36'525ULL * 86'400;
 /// Formats `user_limits::max_lock_s`, such as "30d".
 std::string max_lock_text(std::uint64_t seconds);
 
-/// An owner without an account has no limits.
+/// An owner without an account has the default limits. The operator's locks may last `max_lock_s`.
 result<user_limits> limits_of(const records::reader& state, const owner_id& owner);
 
 /// Checks the copies and the kind of storage that a request names. 0 and `inherit` name none.

@@ -95,6 +95,11 @@ def locks_keep_to_their_length_and_modes(folder: pathlib.Path) -> None:
     with devnet_node(folder, *S3_LISTENER) as (node, api, _):
         ann = create(api, "ann")
         files, s3 = Files(ann, objectLock=True), s3_client(node, ann.post("/api/v1/s3/keys"))
+        service = As(api, api.post("/api/v1/tokens", {"name": "service"})["token"])
+        for owner in (ann, service):
+            refused(403, owner, "POST", "/collections", {"name": "long", "objectLock": True, "lockMode": "compliance", "lockDays": 401})
+            Files(owner, "year", objectLock=True, lockMode="compliance", lockDays=400).put("a", b"a")
+        weir(api, "user", "set", "ann", "--max-lock", "100y")
         century = Files(ann, "century", objectLock=True, lockMode="compliance", lockYears=100)
         century.put("a", b"a")
         now, entry = files.put("a", b"a")["modified"], f"/collections/{ann.get(files.base)['id']}/entry"

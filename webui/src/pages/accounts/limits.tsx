@@ -30,7 +30,7 @@ export function LimitFields({ user }: { user?: UserWithUsage }) {
   return (
     <>
       <Field label="Maximum copies" name="maxCopies" value={user?.maxCopies ? String(user.maxCopies) : ''} hint="No limit, or for example 3" />
-      <Field label="Longest lock" name="maxLock" value={user?.maxLock ? exactSpan(user.maxLock) : ''} hint="100 years, or for example 90d" />
+      <Field label="Longest lock" name="maxLock" value={user?.maxLock ? exactSpan(user.maxLock) : ''} hint="400 days, or for example 90d" />
       <Select label="Allowed locks" name="lockModes" options={startingWith(lockOptions, user?.lockModes)} />
       <Select label="Allowed storage" name="storageKinds" options={startingWith(storageOptions, user?.storageKinds)} />
     </>
@@ -55,7 +55,7 @@ export function Account() {
         ['Settings', user.settingsBytes ? `${bytes(user.settingsBytes)} beyond their allowance` : 'Within their allowance'],
         ['Budget', budgetsOf(user).join(' and ') || 'No limit'],
         ['Maximum copies', user.maxCopies ? count(user.maxCopies) : 'No limit'],
-        ['Longest lock', user.maxLock ? exactSpan(user.maxLock) : '100 years'],
+        ['Longest lock', user.maxLock ? exactSpan(user.maxLock) : '400 days'],
         ['Allowed locks', startingWith(lockOptions, user.lockModes)[0][1]],
         ['Allowed storage', startingWith(storageOptions, user.storageKinds)[0][1]],
       ]} />
