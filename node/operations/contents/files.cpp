@@ -1,6 +1,8 @@
 // What is inside a content: folder listings and the size of a DAG.
 #include "node/operations/contents/files.hpp"
 
+#include "actors/model/contents/content_entries.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/model/credentials/grants.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/store/retrieval/readable_content.hpp"
@@ -29,11 +31,27 @@ open_ticket::~open_ticket() {
 
 namespace {
 
+/// A path of the content in a collection that was granted to the caller.
+result<std::string> granted_path(const caller& who, const records::reader& state, const content_id& id) {
+  WEIR_TRY(auto entries, collections::entries_of(state, id));
+  WEIR_TRY(const auto versions, collections::versions_of(state, id));
+  for (const auto& old : versions)
+    entries.push_back(old.entry);
+  for (const auto& entry : entries)
+    if (credentials::caller_for_collection(who, state, entry.collection.value).value_or(who).owner != who.owner)
+      return entry.path;
+  return no_such("content", id.value);
+}
+
+/// The content's own name is the path that it was first stored under, perhaps in another collection. So a reader
+/// through a grant gets the path that she can see.
 result<content> find_own_or_granted_content(const caller& who, const records::reader& state, const std::string& id) {
   auto found = find_content(who, state, id);
   if (found || !credentials::is_content_granted(who, state, content_id{id}).value_or(false))
     return found;
-  return find_content(local_operator, state, id);
+  WEIR_TRY(auto granted, find_content(local_operator, state, id));
+  WEIR_TRY(granted.name, granted_path(who, state, granted.id));
+  return granted;
 }
 
 status check_not_dataset_car(const records::reader& state, const content_id& id) {
@@ -87,6 +105,8 @@ task<kept_dag> find_dag(context c, file_request q) {
 task<opened_path> open_path(context c, file_request q) {
   WEIR_AWAIT(auto dag, find_dag(c, std::move(q)));
   WEIR_AWAIT(auto ticket, c.ask(slow_ask_time, c.node->actors.retriever, dag.read));
+  if (dag.read.path.empty() || dag.read.path.ends_with('/')) // the retriever has used the content's own name
+    ticket.entry.name = dag.name;
   co_return opened_path{std::move(dag), std::move(ticket)};
 }
 
@@ -148,8 +168,6 @@ task<listing> list(const context& c, const list_request& q) {
   WEIR_AWAIT(const auto at, open_path(c, q));
   const open_ticket open{*c.node, at.ticket};
   listing found{at.ticket.entry};
-  if (found.self.name.empty())
-    found.self.name = at.dag.name;
   std::vector<directory_entry> entries(1, found.self);
   if (found.self.type == directory_entry::kind::directory) {
     WEIR_AWAIT(entries,
