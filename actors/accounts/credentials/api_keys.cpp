@@ -2,6 +2,7 @@
 
 #include "actors/accounts/credentials/credential_service.hpp"
 #include "actors/model/credentials/makers.hpp"
+#include "actors/model/credentials/sign_ins.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>
@@ -55,6 +56,25 @@ task<created_key> create_session(const request_context& c, const open_session& q
     return accounts::check_enabled(newest, current.name);
   };
   return store_key(c, new_key::make_session(q.verified, c.now()), check);
+}
+
+task<std::string> create_cookie(const request_context& c, const open_sign_in& q) {
+  const auto cookie = make_cookie(c.who.owner);
+  auto build = [cookie, token = q.token, now = c.now()](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_CHECK(add_sign_in(newest, cookie, token, now, t));
+    return t;
+  };
+  return c.commit(build, {.patient = false}).map([cookie](nothing) { return std::string{cookie}; });
+}
+
+task<nothing> revoke_cookie(const request_context& c, const close_sign_in& q) {
+  auto build = [cookie = q.cookie](const records::reader& newest) -> result<transaction_builder> {
+    transaction_builder t;
+    WEIR_CHECK(end_sign_in(newest, cookie, t));
+    return t;
+  };
+  return c.commit(build, {.patient = false});
 }
 
 task<nothing> revoke_user_key(const request_context& c, const revoke_api_key& q) {
@@ -117,6 +137,8 @@ new_key new_key::make_session(const accounts::user& of, unix_ms now) {
 void credential_service::serve_api_keys() {
   serve(create_user_key);
   serve(create_session);
+  serve(create_cookie);
+  serve(revoke_cookie);
   serve(revoke_user_key);
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/accounts/credentials/lookup.hpp"
 #include "actors/model/credentials/grants.hpp"
+#include "actors/model/credentials/sign_ins.hpp"
 
 namespace weir::credentials {
 
@@ -26,6 +27,7 @@ task<nothing> credential_service::remove_owned(const owner_id& owner) {
     WEIR_TRY(const auto grants, grants_to(newest, owner));
     for (const auto& grant : grants)
       WEIR_CHECK(revoke_grant(newest, grant, t));
+    WEIR_CHECK(end_sign_ins_of(newest, owner, t));
     WEIR_CHECK(unbind_all_of(newest, owner, t));
     return t;
   };

@@ -34,7 +34,7 @@ task<grant_view> on_set_grant(const request_context& c, const set_grant_request&
     if (account.value.deleting)
       return fail(errc::precondition, "The user is being deleted.", q.user);
     WEIR_TRY(const auto by, maker_of(c.who, state));
-    const collection_grant grant{target.id, account.value.name, q.level == "write", c.now(), by.name};
+    const collection_grant grant{target.id, account.value.name, q.level == "write", c.now(), by.user_or_name()};
     WEIR_CHECK(check_new_grant(state, target, grant));
     WEIR_TRY(const auto before, state.find<collection_grant>({grant.collection, grant.user}));
     const bool is_unchanged = before && before->value.can_write == grant.can_write;

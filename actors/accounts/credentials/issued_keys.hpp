@@ -1,16 +1,21 @@
 #pragma once
-// The S3 keys and share links that a user has issued for other owners. Each ends with the token that created it.
+// What an admin has issued for other owners: tokens, API keys, passwords, S3 keys, share links, grants and invitations.
+// She has seen their secrets, so they end with her rights. What their owners have made with them stays. The credentials
+// with the operator's rights are in operator_credentials.hpp. Each function reads whole tables.
 #include "actors/model/credentials/operator_credentials.hpp"
 #include "actors/model/credentials/requests.hpp"
 #include "storage/records/transaction_builder.hpp"
 
 namespace weir::credentials {
 
-/// Those that still work. It reads whole tables, so keep it off a loop thread.
+/// Those that still work.
 result<std::vector<issued_key>> keys_issued_by(const records::reader& state, const withdrawal& of, unix_ms now);
-/// Those that end with the admin tokens that the user has or has made.
-result<std::vector<issued_key>> keys_ended_by_demotion(const records::reader& state, const withdrawal& of, unix_ms now);
-/// Lets all of them outlive the user's tokens. Each keeps its expiry.
-status keep_issued_keys(const records::reader& state, const withdrawal& of, records::transaction_builder& t);
+/// Ends and returns them. If the user is only disabled, it changes nothing and returns those that are refused
+/// meanwhile: invitations, and keys and links for the operator's data.
+result<std::vector<issued_key>> end_issued_keys(const records::reader& state, const withdrawal& of, unix_ms now,
+                                                records::transaction_builder& t);
+/// Makes the operator their maker, so that they outlive the user's rights. Each keeps its expiry.
+status keep_issued_keys(const records::reader& state, const withdrawal& of, unix_ms now,
+                        records::transaction_builder& t);
 
 } // namespace weir::credentials

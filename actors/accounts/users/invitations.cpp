@@ -1,8 +1,8 @@
 // Invitations: each code lets one person register.
-#include "actors/accounts/users/invitations.hpp"
-
 #include "actors/accounts/credentials/credential_service.hpp"
+#include "actors/accounts/credentials/invitation_codes.hpp"
 #include "actors/accounts/users/account_service.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>
@@ -10,18 +10,6 @@
 namespace weir::accounts {
 
 namespace {
-
-constexpr std::size_t max_invitation_code = 100, invitation_id_digits = 16;
-/// No code has a space, so a hashed key is never taken for a code.
-constexpr std::string_view hashed_code_prefix = "sha256 ", invitation_id_prefix = "id-";
-
-std::string key_of_code(std::string_view code) {
-  return std::string{hashed_code_prefix} + token_hash(code);
-}
-
-std::string id_of_key(const std::string& key) {
-  return std::string{invitation_id_prefix} + key.substr(hashed_code_prefix.size(), invitation_id_digits);
-}
 
 result<std::optional<stored<invitation>>> find_by_code_or_id(const records::reader& state, const std::string& text) {
   WEIR_TRY(auto found, invitation_with_code(state, text));
@@ -41,7 +29,9 @@ task<invitation_view> add_invitation(const request_context& c, const create_invi
   const auto now = c.now();
   WEIR_CO_TRY(const auto expires, expiry_of_new_credential(c.who, *c.newest(), time_after(now, q.lifetime)));
   WEIR_CO_TRY(const auto limits, q.limits.applied_to({}));
-  const invitation shown{q.code.empty() ? make_uuid() : q.code, c.who.owner, now, expires, q.quota, {}, limits};
+  WEIR_CO_TRY(const auto by, credentials::maker_of(c.who, *c.newest()));
+  const auto creator = by.users.empty() ? c.who.owner : owner_id{by.users.back()};
+  const invitation shown{q.code.empty() ? make_uuid() : q.code, creator, now, expires, q.quota, {}, limits};
   auto made = shown;
   made.code = key_of_code(shown.code);
   bool is_first_attempt = true;
@@ -74,22 +64,6 @@ task<nothing> remove_invitation(const request_context& c, const revoke_invitatio
 }
 
 } // namespace
-
-result<std::optional<stored<invitation>>> invitation_with_code(const records::reader& state, std::string_view code) {
-  code = trim_spaces(code);
-  WEIR_TRY(auto found, state.find<invitation>(key_of_code(code)));
-  if (found || code.size() > max_invitation_code || code.starts_with(hashed_code_prefix))
-    return found;
-  return state.find<invitation>(std::string{code});
-}
-
-std::string invitation_id(std::string_view code) {
-  return id_of_key(key_of_code(code));
-}
-
-std::string listed_code(const invitation& record) {
-  return record.code.starts_with(hashed_code_prefix) ? id_of_key(record.code) : record.code;
-}
 
 void account_service::serve_invitations() {
   serve(add_invitation);

@@ -1,8 +1,8 @@
 // Login and registration, with the limit on failed attempts.
 #include "actors/accounts/credentials/api_keys.hpp"
 #include "actors/accounts/credentials/credential_service.hpp"
+#include "actors/accounts/credentials/invitation_codes.hpp"
 #include "actors/accounts/users/account_service.hpp"
-#include "actors/accounts/users/invitations.hpp"
 #include "actors/accounts/users/owners.hpp"
 #include "actors/accounts/users/passwords.hpp"
 #include "messages/types/text.hpp"
@@ -46,6 +46,9 @@ result<stored<invitation>> find_unused_invitation(const records::reader& state, 
     return fail(errc::not_found, "There is no such invitation, or it has expired. Ask an admin for a new one.");
   if (!found->value.claimed_by.value.empty())
     return fail(errc::precondition, "The invitation was already used. Ask an admin for a new one.");
+  WEIR_TRY(const auto creator, state.find<user>(found->value.created_by));
+  if (creator && creator->value.disabled)
+    return fail(errc::not_found, "The admin who made this invitation is disabled or deleted. Ask for a new one.");
   return *std::move(found);
 }
 

@@ -17,7 +17,7 @@ using credentials::user_request;
 // Users
 
 inline constexpr const char* keep_issued_keys_help =
-    "Keep the S3 keys and share links that the user issued for others, which end with the user's keys otherwise. "
+    "Keep the keys, links, passwords, grants and invitations that the user issued for others, which end otherwise. "
     "Operator only.";
 inline constexpr const char* keep_help =
     "Keep this credential with the operator's rights, although the user has made it. Operator only.";
@@ -48,7 +48,7 @@ struct user_view {
     f("address", record.address);
     f("budget", budget, "What the node may pay for the user's market deals, in attoFIL, if that is limited.");
     limits.describe(f);
-    f("endedKeys", ended_keys, "After a change: the S3 keys and share links of others that it ends.").omit_empty();
+    f("endedKeys", ended_keys, "What the user issued for others, and has ended or is suspended.").omit_empty();
     f("warmBudget", warm_budget, "The same for the rent and fees of warm storage, in attoUSDFC for 30 days.");
     f("budgetWarning", budget_warning, "The budgets leave nothing for the storage in use, or do not limit it.")
         .omit_empty();
@@ -114,7 +114,7 @@ struct deletion_started {
   std::vector<credentials::issued_key> ended_keys{};
   credentials::operator_credentials of_operator{};
   void describe(schema::builder& f) {
-    f("endedKeys", ended_keys, "The S3 keys and share links of others that have ended with the user's tokens.");
+    f("endedKeys", ended_keys, "What the user issued for others, and has ended or is suspended.");
     f("operatorCredentials", of_operator, operator_credentials_help).omit_empty();
   }
 };

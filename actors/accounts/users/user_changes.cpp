@@ -52,11 +52,19 @@ result<stored<user>> find_to_change(const caller& who, const records::reader& st
   return found;
 }
 
-status keep_issued_keys(const caller& who, const records::reader& state, const credentials::withdrawal& of,
-                        transaction_builder& t) {
-  if (!who.admin)
+/// Ends or keeps what the user has issued for others. Only the operator may keep it, or learn of it.
+result<std::vector<credentials::issued_key>> settle_issued_keys(const request_context& c, const records::reader& state,
+                                                                const credentials::withdrawal& of, bool keeps,
+                                                                transaction_builder& t) {
+  std::vector<credentials::issued_key> none;
+  if (!keeps) {
+    WEIR_TRY(auto ended, credentials::end_issued_keys(state, of, c.now(), t));
+    return c.who.admin ? ended : none;
+  }
+  if (!c.who.admin)
     return fail(errc::forbidden, "Only the operator may use `keepIssuedKeys`.");
-  return credentials::keep_issued_keys(state, of, t);
+  WEIR_CHECK(credentials::keep_issued_keys(state, of, c.now(), t));
+  return none;
 }
 
 /// Only the operator may keep a credential, or learn of any.
@@ -116,13 +124,12 @@ task<user_view> update_account(const request_context& c, const update_user& q) {
     WEIR_CHECK(change_user(newest, before, after, c.who.token_hash, t));
     const bool demotes = before.value.admin && !after.admin;
     const credentials::withdrawal of{after.name, q.keep, !demotes};
-    if (demotes || q.disabled.value_or(false)) {
+    const bool withdraws = demotes || q.disabled.value_or(false);
+    if (withdraws) {
       WEIR_TRY(view.of_operator, end_made_credentials(c, newest, of, t));
     }
-    if (q.keep_issued_keys) {
-      WEIR_CHECK(keep_issued_keys(c.who, newest, of, t));
-    } else if (demotes) {
-      WEIR_TRY(view.ended_keys, credentials::keys_ended_by_demotion(newest, of, c.now()));
+    if (withdraws || q.keep_issued_keys) {
+      WEIR_TRY(view.ended_keys, settle_issued_keys(c, newest, of, q.keep_issued_keys, t));
     }
     WEIR_TRY(view.budget, change_user_budget(newest, after.name, q.budget, c.current_epoch(), t));
     return t;
@@ -154,13 +161,9 @@ task<deletion_started> mark_for_deletion(const request_context& c, const delete_
     WEIR_CHECK(collections::check_no_locks(newest, before.value.name, clock_reading{c.env()}));
     WEIR_CHECK(check_may_delete_collections(c.who, newest, before.value.name));
     const credentials::withdrawal of{before.value.name, q.keep};
-    if (!before.value.deleting) {
+    if (!before.value.deleting) { // else an attempt with an unknown outcome has listed them
       WEIR_TRY(started.of_operator, end_made_credentials(c, newest, of, t));
-    }
-    if (q.keep_issued_keys) {
-      WEIR_CHECK(keep_issued_keys(c.who, newest, of, t));
-    } else if (c.who.admin && !before.value.deleting) { // else an attempt with an unknown outcome has listed them
-      WEIR_TRY(started.ended_keys, credentials::keys_issued_by(newest, of, c.now()));
+      WEIR_TRY(started.ended_keys, settle_issued_keys(c, newest, of, q.keep_issued_keys, t));
     }
     WEIR_CHECK(begin_deletion(newest, before, t));
     WEIR_CHECK(unbind_all_of(newest, before.value.name, t));
@@ -185,8 +188,10 @@ task<nothing> mirror_account(const request_context& c, const mirror_user& q) {
       after.quota = q.quota;
       WEIR_TRY(after.limits, q.limits.applied_to(after.limits));
       WEIR_CHECK(change_user(newest, *before, after, {}, t));
-      if (before->value.admin && !after.admin)
+      if (before->value.admin && !after.admin) {
         WEIR_CHECK(credentials::end_credentials_of_user(newest, now, {q.name}, t));
+        WEIR_CHECK(credentials::end_issued_keys(newest, {q.name}, now, t));
+      }
     }
     return t;
   };

@@ -2,9 +2,7 @@
 
 #include "actors/model/accounts/users.hpp"
 #include "actors/model/credentials/grants.hpp"
-
-#include <algorithm>
-#include <set>
+#include "actors/model/credentials/makers.hpp"
 
 namespace weir {
 
@@ -25,9 +23,9 @@ error credential_revoked() {
 
 /// Revocation deletes the record. `t` may be null.
 template <class Record>
-status require_record(const records::reader& state, const typename records::table_of<Record>::key_type& key,
-                      transaction_builder* t) {
-  WEIR_TRY(const auto found, state.find<Record>(key));
+result<Record> require_record(const records::reader& state, const typename records::table_of<Record>::key_type& key,
+                              transaction_builder* t) {
+  WEIR_TRY(auto found, state.find<Record>(key));
   if (!found)
     return credential_revoked();
   if constexpr (std::is_same_v<Record, access_token>)
@@ -35,13 +33,29 @@ status require_record(const records::reader& state, const typename records::tabl
       return credential_revoked();
   if (t != nullptr)
     t->must_be_unchanged(*found);
-  return {};
+  return std::move(found->value);
 }
 
-status require_creator(const records::reader& state, const owner_id& owner, const std::string& id,
-                       transaction_builder* t) {
-  WEIR_TRY(const auto binding, state.find<accounts::user_key>({binding_owner(owner), id}));
-  return binding ? require_record<access_token>(state, binding->value.label, t) : status{};
+/// The token that the credential is bound to; an empty one if there is none.
+result<access_token> require_creator(const records::reader& state, const owner_id& owner, const std::string& id,
+                                     transaction_builder* t) {
+  WEIR_TRY(const auto hash, creator_of(state, owner, id));
+  return hash.empty() ? access_token{} : require_record<access_token>(state, hash, t);
+}
+
+/// Checks an S3 key or a share link. One for the operator's data is refused while its maker is disabled.
+template <class Record>
+status require_bound(const caller& who, const records::reader& state,
+                     const typename records::table_of<Record>::key_type& key, transaction_builder* t) {
+  constexpr std::string_view user_prefix = "user:";
+  WEIR_TRY(const auto record, require_record<Record>(state, key, t));
+  WEIR_TRY(const auto creator, require_creator(state, who.owner, who.token_hash, t));
+  if (who.owner != operator_owner)
+    return {};
+  if (record.maker.starts_with(user_prefix))
+    WEIR_CHECK(credentials::check_maker_enabled(state, record.maker.substr(user_prefix.size())));
+  WEIR_CHECK(credentials::check_maker_enabled(state, creator.owner.value));
+  return credentials::check_makers_enabled(state, creator);
 }
 
 status verify_credential(const caller& who, const records::reader& state, unix_ms now, transaction_builder* t) {
@@ -58,13 +72,12 @@ status verify_credential(const caller& who, const records::reader& state, unix_m
     if (t != nullptr)
       t->must_be_unchanged(*grant);
   } else if (id.starts_with(s3_key_prefix)) {
-    WEIR_CHECK(require_record<s3_key>(state, id.substr(s3_key_prefix.size()), t));
-    WEIR_CHECK(require_creator(state, who.owner, id, t));
+    WEIR_CHECK(require_bound<s3_key>(who, state, id.substr(s3_key_prefix.size()), t));
   } else if (id.starts_with(share_link_prefix)) {
-    WEIR_CHECK(require_record<share_link>(state, {who.owner, id.substr(share_link_prefix.size())}, t));
-    WEIR_CHECK(require_creator(state, who.owner, id, t));
+    WEIR_CHECK(require_bound<share_link>(who, state, {who.owner, id.substr(share_link_prefix.size())}, t));
   } else if (!has_remote_credential(who)) {
-    WEIR_CHECK(require_record<access_token>(state, id, t));
+    WEIR_TRY(const auto token, require_record<access_token>(state, id, t));
+    WEIR_CHECK(credentials::check_makers_enabled(state, token));
   }
   WEIR_TRY(const auto account, state.find<accounts::user>(who.owner));
   if (account && t != nullptr)
@@ -171,25 +184,9 @@ result<bool> is_creator_revoked(const records::reader& state, const owner_id& ow
   return !valid;
 }
 
-result<std::vector<bound_credential>> bound_for_others(const records::reader& state, const owner_id& creator,
-                                                       const std::vector<std::string>& kept) {
-  std::set<std::string> tokens;
-  WEIR_CHECK(state.each<access_token>([&](const stored<access_token>& row) {
-    const auto& token = row.value;
-    const bool is_made = token.admin && std::ranges::count(token.maker_users, creator.value) > 0
-                         && std::ranges::count(kept, token.name) == 0;
-    if ((token.owner == creator || is_made) && !token.revoked)
-      tokens.insert(token.hash);
-  }));
-  std::vector<bound_credential> found;
-  WEIR_CHECK(state.each<accounts::user_key>([&](const stored<accounts::user_key>& row) {
-    const auto& [owner, id, token] = std::tie(row.value.owner, row.value.hash, row.value.label);
-    if (!owner.value.starts_with(binding_prefix) || owner == binding_owner(creator) || !tokens.contains(token))
-      return;
-    found.push_back({owner_id{owner.value.substr(binding_prefix.size())}, id, id.substr(id.find(':') + 1), token,
-                     id.starts_with(s3_key_prefix)});
-  }));
-  return found;
+result<std::string> creator_of(const records::reader& state, const owner_id& owner, const std::string& id) {
+  WEIR_TRY(const auto binding, state.find<accounts::user_key>({binding_owner(owner), id}));
+  return binding ? binding->value.label : std::string{};
 }
 
 void unbind_from_creator(const owner_id& owner, const std::string& id, transaction_builder& t) {

@@ -26,8 +26,8 @@ result<std::string> bucket_limit_of(const caller& who, const records::reader& st
 /// Whether the caller has an S3 key with `allow_locks`.
 result<bool> is_allowed_locks(const caller& who, const records::reader& state);
 
-/// errc::unauthenticated if the caller's credential was revoked or has expired, or its account is disabled. The
-/// revocation of a remote token is not noticed here. Any thread may call it.
+/// errc::unauthenticated if the caller's credential was revoked or has expired, or its account is disabled, or the
+/// user who gave it the operator's rights. The revocation of a remote token is not noticed. Any thread may call it.
 status check_credential(const caller& who, const records::reader& state, unix_ms now);
 /// The same, and makes `t` conflict with a revocation that is committed first.
 status require_credential(const caller& who, const records::reader& state, unix_ms now,
@@ -51,19 +51,8 @@ status bind_to_creator(const caller& who, const records::reader& state, const ow
                        records::transaction_builder& t);
 /// Whether the credential was bound to a token that is now revoked.
 result<bool> is_creator_revoked(const records::reader& state, const owner_id& owner, const std::string& id);
-
-struct bound_credential {
-  owner_id owner;
-  std::string id;
-  std::string key;        ///< the access key, or the hash of the link
-  std::string token_hash; ///< of the token that created it
-  bool is_s3_key = false;
-};
-
-/// The credentials of other owners that end with a token of `creator`, or with an admin token that she has made and
-/// whose name is not in `kept`. It reads the tables of tokens and their keys.
-result<std::vector<bound_credential>> bound_for_others(const records::reader& state, const owner_id& creator,
-                                                       const std::vector<std::string>& kept);
+/// The hash of the token that the credential is bound to; empty if there is none.
+result<std::string> creator_of(const records::reader& state, const owner_id& owner, const std::string& id);
 /// Lets all that the token has created outlive it.
 status unbind_from_token(const records::reader& state, const std::string& hash, records::transaction_builder& t);
 /// For the transaction that removes the credential, or lets it outlive its creator.

@@ -17,6 +17,8 @@ result<maker> maker_of(const caller& who, const records::reader& state) {
     found.users = token->value.maker_users;
   if (token && !(listed && account))
     found.name = "token:" + token->value.name;
+  if (listed && !account) // a sign-in link, which lasts a day
+    found.name = found.user_or_name();
   if (account && found.users.size() < max_users && std::ranges::count(found.users, who.owner.value) == 0)
     found.users.push_back(who.owner.value);
   return found;
@@ -24,6 +26,21 @@ result<maker> maker_of(const caller& who, const records::reader& state) {
 
 bool has_operator_rights(const access_token& token) {
   return token.admin || token.owner == operator_owner;
+}
+
+status check_maker_enabled(const records::reader& state, const std::string& user) {
+  WEIR_TRY(const auto account, state.find<accounts::user>(owner_id{user}));
+  if (!account || !account->value.disabled || account->value.deleting || account->value.deleted)
+    return {};
+  return fail(errc::unauthenticated, "The user who made this credential is disabled. Ask an admin for a new one.",
+              user);
+}
+
+status check_makers_enabled(const records::reader& state, const access_token& token) {
+  if (has_operator_rights(token))
+    for (const auto& user : token.maker_users)
+      WEIR_CHECK(check_maker_enabled(state, user));
+  return {};
 }
 
 std::string member_maker(const std::string& member_id) {

@@ -11,6 +11,9 @@ struct maker {
   /// that makes it, so the revoking or expiry of that one changes nothing.
   std::vector<std::string> users;
 
+  /// The last user among the makers, for a record that can outlive the token and has no list of users.
+  std::string user_or_name() const { return users.empty() ? name : "user:" + users.back(); }
+
   template <class Record>
   void mark(Record& made) const {
     made.maker = name;
@@ -23,6 +26,10 @@ struct maker {
 result<maker> maker_of(const caller& who, const records::reader& state);
 /// A token of the operator's own account reaches all of that account's data, even if it is no admin token.
 bool has_operator_rights(const access_token& token);
+/// errc::unauthenticated while the user with this name is disabled. Her deletion ends or keeps what she has made.
+status check_maker_enabled(const records::reader& state, const std::string& user);
+/// The same for all makers of a token with the operator's rights.
+status check_makers_enabled(const records::reader& state, const access_token& token);
 /// The maker of a node's own token. The id is empty for a node that is alone.
 std::string member_maker(const std::string& member_id);
 

@@ -49,9 +49,9 @@ private:
 
   /// A kept credential forgets the user, so that what it creates later does not end with her either.
   template <class Record>
-  fate decide(const stored<Record>& row, const std::string& name, bool is_sign_in = false) {
+  fate decide(const stored<Record>& row, const std::string& name) {
     auto kept = row.value;
-    if (std::erase(kept.maker_users, of_.user.value) == 0 || (of_.is_reversible && !is_sign_in))
+    if (std::erase(kept.maker_users, of_.user.value) == 0)
       return fate::unaffected;
     if (std::ranges::count(of_.keep, name) == 0)
       return fate::ended;
@@ -76,11 +76,11 @@ private:
     const bool is_sign_in = listed && token.owner == operator_owner;
     const bool is_login = listed && !is_sign_in && listed->value.session;
     const bool is_own = token.owner == of_.user;
-    bool ends =
-        is_own ? !of_.is_reversible : decide(row, is_login ? token.owner.value : token.name, is_sign_in) == fate::ended;
-    if (ends && !listed)
+    bool ends = is_own || decide(row, is_login ? token.owner.value : token.name) == fate::ended;
+    const bool revokes = ends && (!of_.is_reversible || is_sign_in); // else `check_makers_enabled` refuses it
+    if (revokes && !listed)
       t_.erase(token).say(event_kind::token_revoked, token.name);
-    else if (ends && !is_own)
+    else if (revokes && !is_own)
       accounts::revoke_key({listed->value, token}, t_);
     ends = ends || (!of_.member.empty() && token.maker == member_maker(of_.member));
     const char* kind = is_sign_in ? "sign-in" : listed ? "key" : token.admin ? "token" : "data-token";
@@ -96,9 +96,9 @@ private:
     if (!account.admin || account.password_hash.empty())
       return {};
     const auto& name = row.value.name;
-    const bool ends = name == of_.user ? !of_.is_reversible : decide(row, name.value) == fate::ended;
+    const bool ends = name == of_.user || decide(row, name.value) == fate::ended;
     found_.push_back({"password", name.value, name, account.maker, {}, "weir user demote " + name.value, ends});
-    if (!ends || name == of_.user)
+    if (!ends || name == of_.user || of_.is_reversible)
       return {};
     account.password_hash.clear();
     maker{}.mark(account);
@@ -154,7 +154,7 @@ void operator_credential::describe(schema::builder& f) {
   f("maker", maker, "user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.");
   f("expires", expires, "0 is never.");
   f("command", command, "The command that ends it.");
-  f("ends", ends, "It ends with the user or the member.");
+  f("ends", ends, "It ends with the user or the member, or is refused while the user is disabled.");
 }
 
 result<operator_credentials> list_operator_credentials(const records::reader& state, unix_ms now,

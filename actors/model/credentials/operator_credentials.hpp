@@ -28,7 +28,7 @@ using operator_credentials = std::vector<operator_credential>;
 struct withdrawal {
   owner_id user{};
   std::vector<std::string> keep{}; ///< the names of credentials that outlive the user
-  bool is_reversible = false;      ///< the user is only disabled, which ends nothing but her sign-in links
+  bool is_reversible = false;      ///< she is only disabled, which suspends all but sign-in links and join tokens
   std::string member{};            ///< an id
 };
 

@@ -185,6 +185,19 @@ struct open_session {
   accounts::user verified;
 };
 
+/// Creates the cookie of a browser that has signed in with the caller's token, and returns its value.
+struct open_sign_in {
+  static constexpr auto service = service_ids::credentials;
+  using response = std::string;
+  std::string token;
+};
+
+struct close_sign_in {
+  static constexpr auto service = service_ids::credentials;
+  using response = nothing;
+  std::string cookie;
+};
+
 // S3 keys
 
 struct s3_key_view : s3_key {
@@ -283,7 +296,7 @@ struct create_share_link {
   std::optional<std::int64_t> seconds;
 };
 
-/// An S3 key or a share link that a user has created for another owner, and that ends with that user's token.
+/// A credential, grant or invitation that an admin has issued for another owner, and that ends with her rights.
 struct issued_key {
   std::string kind, id;
   owner_id owner;
@@ -291,10 +304,10 @@ struct issued_key {
   unix_ms expires;
   void describe(schema::builder& f) {
     f.named("IssuedKey");
-    f("kind", kind).one_of("s3 share");
-    f("id", id, "The access key, or the id of the link.");
-    f("owner", owner);
-    f("name", name, "The label of the key, or the path of the link.");
+    f("kind", kind).one_of("s3 share key token password grant invitation");
+    f("id", id, "The access key, the name of a token, the collection of a grant, or the id. Empty for a password.");
+    f("owner", owner, "For a grant, the user who has it.");
+    f("name", name, "The label of a key, the path of a link, or the name of a granted collection.");
     f("expires", expires, "0 is never.");
   }
 };

@@ -1,6 +1,7 @@
 #include "actors/model/credentials/tokens.hpp"
 
 #include "actors/model/accounts/users.hpp"
+#include "actors/model/credentials/makers.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "messages/types/multibase.hpp"
 #include "storage/hash/digest.hpp"
@@ -40,6 +41,7 @@ result<caller> caller_of_hash(const std::string& hash, const records::reader& re
   bool of_instance = !t.instance.value.empty();
   if (!of_instance)
     WEIR_CHECK(accounts::check_enabled(records, t.owner));
+  WEIR_CHECK(credentials::check_makers_enabled(records, t));
   return caller{t.owner,    t.admin && !of_instance,
                 t.instance, of_instance || t.scopes != 0 ? t.scopes : ffs::scope::all,
                 hash,       t.expires};

@@ -1,5 +1,6 @@
 #include "node/api/accounts/auth_server.hpp"
 
+#include "actors/model/credentials/sign_ins.hpp"
 #include "node/api/core/open_requests.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 
@@ -17,7 +18,8 @@ http::handler with_token_check(services& node, http::handler next) {
     if (token.empty())
       return (*next)(x);
     requests_of(node).add(x);
-    check_token(node, token, [next, x] { (*next)(x); });
+    const auto behind = credentials::token_behind(*node.newest(), token, node.clock());
+    check_token(node, behind.value_or(""), [next, x] { (*next)(x); });
   };
 }
 

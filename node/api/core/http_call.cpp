@@ -1,6 +1,7 @@
 #include "node/api/core/http_call.hpp"
 
 #include "actors/model/contents/disk_wait.hpp"
+#include "actors/model/credentials/sign_ins.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "adapters/http/guard.hpp"
 #include "messages/types/user_error.hpp"
@@ -78,6 +79,7 @@ result<caller> identify(const http::request& r, const records::reader& records, 
     return fail(errc::unauthenticated, "The Authorization header is empty or repeated. Send one, as Bearer TOKEN.");
   if (token.empty())
     token = cookie_value(r.header("cookie").value_or(""), cookie_name(r, rules));
+  WEIR_TRY(token, credentials::token_behind(records, token, now));
   if (!token.empty())
     return caller_of(token, records, now);
   if (rules.need_token)
@@ -96,7 +98,8 @@ result<caller> admit(const http::request& r, const services& node, const access_
   if (node.cluster && !rules.need_token && token_of(r, rules).empty()
       && cluster::policy_requires_token(*node.newest(), node.actors.archive.get()))
     return identify(r, *node.newest(), {true, rules.cookie}, node.clock());
-  const auto token = node.options.auth_url.empty() ? "" : token_of(r, rules);
+  const auto secret = node.options.auth_url.empty() ? "" : token_of(r, rules);
+  WEIR_TRY(const auto token, credentials::token_behind(*node.newest(), secret, node.clock()));
   WEIR_TRY(auto who, token.empty() ? identify(r, *node.newest(), rules, node.clock())
                                    : local_or_remote_caller(node, token_hash(token)));
   WEIR_CHECK(authorize(who, needed));

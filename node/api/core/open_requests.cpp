@@ -1,6 +1,7 @@
 #include "node/api/core/open_requests.hpp"
 
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/sign_ins.hpp"
 #include "node/api/core/http_call.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 
@@ -39,7 +40,8 @@ void open_requests::schedule_check(const caller& who) {
 }
 
 void open_requests::ask_auth_server(const http::exchange_ptr& x) {
-  const auto token = token_of(x->request(), node_.rules);
+  const auto secret = token_of(x->request(), node_.rules);
+  const auto token = credentials::token_behind(*node_.newest(), secret, node_.clock()).value_or("");
   check_token(node_, token, [node = &node_, x, hash = token_hash(token)] {
     if (const auto who = local_or_remote_caller(*node, hash); !who && who.error().code == errc::unauthenticated)
       x->abort();
@@ -54,8 +56,10 @@ void open_requests::end_invalid() {
     const auto x = open.x.lock();
     if (!x)
       continue;
-    if (const auto valid = check_credential(open.who, *state, now);
-        !valid && valid.error().code == errc::unauthenticated) {
+    const auto valid = check_credential(open.who, *state, now);
+    const bool has_token = !open.who.token_hash.empty();
+    if ((!valid && valid.error().code == errc::unauthenticated)
+        || (has_token && credentials::is_signed_out(*state, token_of(x->request(), node_.rules), now))) {
       x->abort();
       continue;
     }

@@ -1,6 +1,9 @@
-// A browser's session: the token, once entered, in a cookie that scripts cannot read and other sites cannot send.
+// A browser's session: a cookie that stands for a token, and that scripts cannot read and other sites cannot send.
 #include "actors/model/accounts/users.hpp"
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/requests.hpp"
+#include "actors/model/credentials/sign_ins.hpp"
+#include "messages/types/user_error.hpp"
 #include "node/api/core/routes.hpp"
 #include "node/operations/accounts/remote_auth.hpp"
 #include "node/operations/schema/json.hpp"
@@ -44,8 +47,9 @@ result<session_view> session_of(const caller& who, const records::reader& r) {
                       is_append_only(who)};
 }
 
-void respond_with_cookie(const http_call& c, http::response response, const std::string& token, const char* seconds) {
-  response.fields.add("Set-Cookie", cookie_name(c.x->request(), c.node->rules) + "=" + token
+void respond_with_cookie(const http_call& c, http::response response, const std::string& value) {
+  const auto seconds = std::to_string(value.empty() ? 0 : credentials::sign_in_seconds);
+  response.fields.add("Set-Cookie", cookie_name(c.x->request(), c.node->rules) + "=" + value
                                         + "; Path=/; HttpOnly; SameSite=Strict; Max-Age=" + seconds
                                         + (c.node->options.tls_in_front ? "; Secure" : ""));
   c.respond(std::move(response));
@@ -60,6 +64,18 @@ struct open_request {
   void describe(schema::builder& f) { f("token", token, "An access token."); }
 };
 
+/// While nothing can be committed, as without a quorum, the cookie is the token itself. The operator needs the
+/// dashboard most at such a time.
+void sign_in(const http_call& c, const session_view& view, const std::string& token,
+             const task_promise<session_view>& done) {
+  const context signed_in{view.who, c.node, c.self};
+  signed_in.ask(credentials::open_sign_in{token}).then([c, view, token, done](const result<std::string>& cookie) {
+    if (!cookie && cookie.error().code == errc::unauthenticated)
+      return done(cookie.error());
+    respond_with_cookie(c, http::response::json(200, schema::to_json(view)), cookie.value_or(token));
+  });
+}
+
 /// The task of a success never ends, because the response with the cookie has been sent.
 task<session_view> open(const http_call& c, const open_request& q) {
   const task_promise<session_view> done;
@@ -67,13 +83,19 @@ task<session_view> open(const http_call& c, const open_request& q) {
     const auto who =
         token.empty() ? caller_of(token, *c.newest(), {}) : local_or_remote_caller(*c.node, token_hash(token));
     const auto view = who ? session_of(*who, *c.newest()) : who.error();
-    view ? respond_with_cookie(c, http::response::json(200, schema::to_json(*view)), token, "2592000") : done(view);
+    view ? sign_in(c, *view, token, done) : done(view);
   });
   return done.get_task();
 }
 
+/// The browser forgets the cookie even if its end cannot be committed.
 status close(const http_call& c, const no_request&) {
-  respond_with_cookie(c, http::response::empty(204), "", "0");
+  auto request = c.x->request();
+  request.fields.remove("Authorization");
+  c.ask(credentials::close_sign_in{token_of(request, c.node->rules)}).then([c](const result<nothing>& closed) {
+    respond_with_cookie(
+        c, closed ? http::response::empty(204) : http::response::problem(without_server_path(closed.error())), "");
+  });
   return {};
 }
 
@@ -86,8 +108,8 @@ operations session_operations() {
       define<session_ops::open>("session.open", "POST /session", allow::anyone,
                                 "Exchange a token for a session cookie.", {.secret = true})
           .local(),
-      define<session_ops::close>("session.close", "DELETE /session", allow::anyone, "Delete the session cookie.",
-                                 {.secret = true})
+      define<session_ops::close>("session.close", "DELETE /session", allow::anyone,
+                                 "End the session cookie. Its token stays valid.", {.secret = true})
           .local(),
   };
 }

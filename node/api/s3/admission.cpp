@@ -1,6 +1,5 @@
 #include "node/api/s3/admission.hpp"
 
-#include "actors/model/accounts/users.hpp"
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/credentials/grants.hpp"
 #include "messages/types/text.hpp"
@@ -40,7 +39,7 @@ result<s3_key> find_access_key(const s3_call& c, const std::string& access_key) 
 }
 
 status admit_key(s3_call& c, const s3_key& key) {
-  WEIR_CHECK(accounts::check_enabled(*c.newest(), key.owner));
+  WEIR_CHECK(check_credential(caller_of_s3_key(key), *c.newest(), c.now()));
   WEIR_TRY(c.who, credentials::caller_with_grant(key, *c.newest()));
   requests_of(*c.node).add(c.x);
   requests_of(*c.node).set_caller(c.x->request(), c.who);

@@ -1,5 +1,6 @@
 #include "node/api/core/routes.hpp"
 #include "actors/model/credentials/grants.hpp"
+#include "actors/model/credentials/sign_ins.hpp"
 #include "node/api/cluster/upload_relay.hpp"
 #include "node/api/core/body_budget.hpp"
 
@@ -216,6 +217,10 @@ void serve_operation(const operation& op, services& node, const http::exchange_p
     before_login(op, c).then(start);
   else if (!node.cluster)
     start(nothing{});
+  else if (credentials::is_signed_out(*c.newest(), token_of(x->request(), node.rules), node.clock()))
+    // Another member may have made the cookie a moment ago.
+    ask_actor(c.self, own_timeout, node.cluster->consensus, cluster::wait_for_sync{})
+        .then([start](const result<nothing>&) { start(nothing{}); });
   else
     (op.verb == "GET" ? await_revision(c, named_revision(x->request())) : before_write(op, c)).then(start);
 }

@@ -58,7 +58,7 @@ struct stream_state {
 void stream_state::start() {
   stream = http::sse_stream::open(c.x, c.node->watches->owner());
   auto me = caf::actor_cast<caf::actor_addr>(self);
-  c.node->watches->joined(stream.get(), me, c.who);
+  c.node->watches->joined(stream.get(), me, c);
   stream->on_close([me] {
     if (auto alive = caf::actor_cast<caf::actor>(me))
       caf::anon_send_exit(alive, caf::exit_reason::user_shutdown);

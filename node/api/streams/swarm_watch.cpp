@@ -52,7 +52,7 @@ caf::behavior watcher(caf::stateful_actor<watcher_state>* self, const http_call&
   if (!c.x->open())
     return {};
   state.stream = http::sse_stream::open(c.x, state.service->owner());
-  state.service->joined(state.stream.get(), self->address(), c.who);
+  state.service->joined(state.stream.get(), self->address(), c);
   state.stream->on_close([me = self->address()] {
     if (const auto alive = caf::actor_cast<caf::actor>(me))
       caf::anon_send_exit(alive, caf::exit_reason::user_shutdown);

@@ -1,6 +1,7 @@
 #include "node/api/streams/watch.hpp"
 
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/model/credentials/sign_ins.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/units.hpp"
 #include "node/api/core/routes.hpp"
@@ -52,7 +53,7 @@ std::string compacted_text(const services& node) {
 void watcher_state::start() {
   stream = http::sse_stream::open(c.x, service->owner());
   auto me = caf::actor_cast<caf::actor_addr>(self);
-  service->joined(stream.get(), me, c.who);
+  service->joined(stream.get(), me, c);
   stream->on_close([me] {
     if (auto alive = caf::actor_cast<caf::actor>(me))
       caf::anon_send_exit(alive, caf::exit_reason::user_shutdown);
@@ -192,7 +193,8 @@ void watch_service::end_all() {
 
 void watch_service::drop_revoked() {
   for (const auto& [stream, w] : streams_)
-    if (!check_credential(w.caller, *node_.newest(), node_.clock()))
+    if (!check_credential(w.caller, *node_.newest(), node_.clock())
+        || credentials::is_signed_out(*node_.newest(), w.secret, node_.clock()))
       end_watcher(w.who);
   requests_.end_invalid();
 }
@@ -204,8 +206,8 @@ void watch_service::drop_expired() {
       end_watcher(w.who);
 }
 
-void watch_service::joined(http::sse_stream* stream, caf::actor_addr watcher, const caller& who) {
-  streams_.emplace(stream, watching{std::move(watcher), who});
+void watch_service::joined(http::sse_stream* stream, caf::actor_addr watcher, const http_call& c) {
+  streams_.emplace(stream, watching{std::move(watcher), c.who, token_of(c.x->request(), node_.rules)});
   if (pulse_)
     return;
   pulse_ = std::make_unique<loop::timer>(owner_);

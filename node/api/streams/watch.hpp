@@ -44,8 +44,8 @@ public:
   void end_all();
   std::size_t watchers() const { return streams_.size(); }
 
-  /// The stream ends when the token of `who` does.
-  void joined(http::sse_stream* stream, caf::actor_addr watcher, const caller& who);
+  /// The stream ends when the token or the cookie of the call does.
+  void joined(http::sse_stream* stream, caf::actor_addr watcher, const http_call& c);
   /// Ends the streams and the other open requests whose credential is no longer valid.
   void drop_revoked();
   void left(http::sse_stream* stream);
@@ -64,6 +64,7 @@ private:
   struct watching {
     caf::actor_addr who;
     weir::caller caller;
+    std::string secret; ///< the token or the cookie
   };
   std::map<http::sse_stream*, watching> streams_;
   std::string last_told_;

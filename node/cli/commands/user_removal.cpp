@@ -11,7 +11,8 @@ namespace weir::cli {
 namespace {
 
 option keep_issued_option() {
-  return {"keep-issued-keys", "", "keep the S3 keys and share links that the user issued for others"};
+  return {"keep-issued-keys", "",
+          "keep the keys, links, passwords, grants and invitations that the user issued for others"};
 }
 
 option keep_option() {
@@ -34,8 +35,9 @@ result<json::value> preview_operator_credentials(context& c, const json::value& 
   return user["admin"].boolean() || std::ranges::any_of(all.items, ends) ? all : json::array();
 }
 
-void name_operator_credentials(context& c, const json::value& all, const std::string& user, bool is_done) {
-  print_operator_credentials(c, all, is_done);
+void name_operator_credentials(context& c, const json::value& all, const std::string& user, bool is_done,
+                               bool is_reversible = false) {
+  print_operator_credentials(c, all, is_done, is_reversible);
   const auto can_be_kept = [&](const json::value& each) {
     return each["ends"].boolean() && each["owner"].text != user;
   };
@@ -53,19 +55,30 @@ result<json::value> read_issued_keys(context& c, const std::string& user_path) {
   return listed.error();
 }
 
+std::string issued_key_text(const json::value& key) {
+  const auto& kind = key["kind"].text;
+  if (kind == "password")
+    return fill("the password of {owner}", key);
+  if (kind == "grant")
+    return fill("the grant of {owner} for the collection {name}", key);
+  if (kind == "invitation")
+    return fill("the invitation {id}", key);
+  const std::string what = kind == "s3" ? "S3 key" : kind == "share" ? "share link" : kind == "key" ? "API key" : kind;
+  return "the " + what + fill(key["name"].text.empty() ? " {id} of {owner}" : " {id} of {owner} ({name})", key);
+}
+
 /// `effect` is a verb with the keys as its object.
 void name_issued_keys(context& c, const json::value& keys, const std::string& effect) {
   for (const auto& key : keys.items) {
-    const auto text = "  " + effect + (key["kind"].text == "s3" ? " the S3 key" : " the share link")
-                      + fill(key["name"].text.empty() ? " {id} of {owner}" : " {id} of {owner} ({name})", key);
+    const auto text = "  " + effect + " " + issued_key_text(key);
     c.json() ? c.note(text) : c.line(text);
   }
 }
 
-void name_ended_keys(context& c, const json::value& keys, bool is_done) {
-  name_issued_keys(c, keys, is_done ? "ended" : "would end");
+void name_ended_keys(context& c, const json::value& keys, bool is_done, bool is_reversible = false) {
+  name_issued_keys(c, keys, withdrawal_verb(is_done, is_reversible));
   if (!is_done && !keys.items.empty())
-    c.note("Pass --keep-issued-keys to keep the keys of others.");
+    c.note("Pass --keep-issued-keys to keep what the user has issued for others.");
 }
 
 result<int> delete_user(context& c, const api_request& request) {
@@ -104,13 +117,15 @@ result<int> withdraw_access(context& c, const char* field, bool value) {
   WEIR_TRY(auto request, request_for(c, "PATCH /users/{name}"));
   member_at(request.body, field) = json::scalar(value);
   const bool dry_run = c.given().has("dry-run");
-  WEIR_TRY(const auto issued, read_issued_keys(c, request.path));
+  WEIR_TRY(auto kept, read_issued_keys(c, request.path));
   WEIR_TRY(const auto user, request.send(c));
   c.print(user, fill("{name}  admin: {admin:yesno}, disabled: {disabled:yesno}", user) + (dry_run ? " (dry run)" : ""));
-  name_ended_keys(c, user["endedKeys"], !dry_run);
-  if (user["endedKeys"].items.empty())
-    name_issued_keys(c, issued, dry_run ? "would keep" : "kept");
-  name_operator_credentials(c, user["operatorCredentials"], user["name"].text, !dry_run);
+  const bool is_reversible = std::string_view{field} == "disabled";
+  for (const auto& ended : user["endedKeys"].items)
+    std::erase_if(kept.items, [&](const json::value& key) { return issued_key_text(key) == issued_key_text(ended); });
+  name_ended_keys(c, user["endedKeys"], !dry_run, is_reversible);
+  name_issued_keys(c, kept, dry_run ? "would keep" : "kept");
+  name_operator_credentials(c, user["operatorCredentials"], user["name"].text, !dry_run, is_reversible);
   return 0;
 }
 

@@ -1,5 +1,5 @@
 // user: accounts, their API keys and invitations.
-#include "actors/accounts/users/invitations.hpp"
+#include "actors/accounts/credentials/invitation_codes.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/commands/api_command.hpp"

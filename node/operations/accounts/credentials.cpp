@@ -151,7 +151,7 @@ task<page<credentials::issued_key>> list_issued(const context& c, const issued_r
 operations table() {
   return {
       define<list_issued>("users.issued", "GET /users/{name}/issued-keys", allow::admin,
-                          "List the S3 keys and share links of others that end when the user is deleted."),
+                          "List what the user has issued for others, which ends if she is deleted or demoted."),
       define<list>("users.keys.list", "GET /users/{name}/keys", allow::account_reader,
                    "List a user's API keys and sessions, without their text."),
       define<credentials::create_api_key>(

@@ -1,5 +1,5 @@
 // The operations on users, logins and invitations.
-#include "actors/accounts/users/invitations.hpp"
+#include "actors/accounts/credentials/invitation_codes.hpp"
 #include "node/operations/accounts/user_survey.hpp"
 #include "node/operations/contents/content_paths.hpp"
 

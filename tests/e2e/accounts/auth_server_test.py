@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
 """`weir auth-server`, and nodes that check their users' tokens there."""
 
-from support.accounts.users import PASSWORD, As, create, key_of, login
+from support.accounts.users import PASSWORD, As, Browser, create, key_of, login
 from support.checks import refused
 from support.clients.estuary import Estuary
 from support.harness import Api, Process, check, devnet_node, run_tests
@@ -24,7 +24,10 @@ def nodes_follow_the_server_and_fail_closed(folder):
             here = As(api, session.token)
             check(here.upload("note", {"": b"hello"})["owner"] == "alice", "the owner")
             check(Estuary(api.base, alice.token)("GET /viewer")["username"] == "alice", "the Estuary API")
-            check(api.post("/api/v1/session", {"token": reader.token})["signedIn"], "the dashboard's session")
+            browser = Browser(api, reader.token)
+            check(browser.get("/api/v1/session")["owner"] == "alice", "the dashboard's session")
+            browser.request("DELETE", "/api/v1/session")
+            refused(401, browser, "GET", "/session")
             check(len(As(api, reader.token).get("/api/v1/contents")["items"]) == 1, "a read key")
             refused(403, As(api, reader.token), "POST", "/uploads", {"name": "x"})
             refused(403, here, "GET", "/wallets")

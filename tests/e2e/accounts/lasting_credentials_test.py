@@ -1,10 +1,9 @@
 #!/usr/bin/env python3
 """Credentials last as they say: sign-in links, password sessions, and the keys that an admin has issued for others."""
-import json
 import pathlib
 import urllib.request
 
-from support.accounts.users import PASSWORD, create, key_of
+from support.accounts.users import PASSWORD, As, Browser, create, key_of
 from support.checks import refused, same
 from support.harness import DEADLINE, Api, Process, check, devnet_node, run_tests, weir
 from support.node.faults import run_weir
@@ -12,24 +11,6 @@ from support.node.s3 import s3_client
 
 S3 = ("--s3", "127.0.0.1:0")
 DAY_MS = 86_400_000
-
-
-class Browser(Api):
-    """Exchanges a token for the session cookie, and sends only that."""
-
-    def __init__(self, api: Api, token: str) -> None:
-        super().__init__(api.base)
-        self.cookie = session_cookie(api, token)
-
-    def request(self, method, path, body=None, headers=None, raw=False):
-        return super().request(method, path, body, {"Cookie": self.cookie, "Origin": self.base, **(headers or {})}, raw)
-
-
-def session_cookie(api: Api, token: str) -> str:
-    request = urllib.request.Request(api.base + "/api/v1/session", json.dumps({"token": token}).encode(),
-                                     {"Content-Type": "application/json"})
-    with urllib.request.urlopen(request, timeout=DEADLINE) as response:
-        return response.headers["Set-Cookie"].split(";")[0]
 
 
 def link_token(api: Api, token: str) -> str:
@@ -111,6 +92,23 @@ def what_a_browser_creates_outlasts_its_session(folder: pathlib.Path) -> None:
         same(key_of(api, "ann").get("/api/v1/node")["s3Url"], "https://s3.example.org")
 
 
+def signing_out_ends_only_that_cookie(folder: pathlib.Path) -> None:
+    with devnet_node(folder, *S3) as (node, api, _):
+        ann = create(api, "ann")
+        with_file(ann)
+        first, second = Browser(api, ann.token), Browser(api, ann.token)
+        key, made = first.post("/api/v1/s3/keys"), key_of(first)
+        check(ann.token not in first.cookie, "the cookie has the token")
+        watch = urllib.request.Request(api.base + "/api/v1/watch", headers={"Cookie": first.cookie})
+        with urllib.request.urlopen(watch, timeout=DEADLINE) as stream:
+            first.request("DELETE", "/api/v1/session")
+            refused(401, first, "GET", "/session")
+            stream.read()  # returns when the node ends the stream
+        first.request("DELETE", "/api/v1/session")
+        same([each.get("/api/v1/session")["owner"] for each in (second, ann, made)] + [s3_works(node, key)], ["ann"] * 3 + [True])
+        refused(401, As(api, second.cookie.partition("=")[2][:-1] + "x"), "GET", "/session")
+
+
 def taking_an_admins_access_names_the_keys_of_others(folder: pathlib.Path) -> None:
     with devnet_node(folder, *S3) as (node, api, _):
         ann = create(api, "ann")
@@ -134,4 +132,4 @@ def taking_an_admins_access_names_the_keys_of_others(folder: pathlib.Path) -> No
 
 if __name__ == "__main__":
     run_tests([only_the_sign_in_link_creates_lasting_keys, what_a_browser_creates_outlasts_its_session,
-               taking_an_admins_access_names_the_keys_of_others])
+               signing_out_ends_only_that_cookie, taking_an_admins_access_names_the_keys_of_others])

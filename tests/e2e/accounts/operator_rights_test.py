@@ -1,12 +1,14 @@
 #!/usr/bin/env python3
 """The operator's rights end with the admin or the member that they came from."""
 import pathlib
+import urllib.error
 
-from support.accounts.users import PASSWORD, As, create, login
+from support.accounts.users import PASSWORD, As, create, key_of, login
 from support.checks import refused, same
 from support.cluster.fixture import Cluster
 from support.harness import Api, check, devnet_node, run_tests, weir
-from support.node.faults import answer
+from support.node.faults import run_weir
+from support.node.s3 import S3_LISTENER, s3_client
 from support.polling import eventually
 
 
@@ -18,8 +20,16 @@ def works(api: As) -> bool:
     return api.request("GET", "/api/v1/session")["admin"]
 
 
+def status_of(api: Api, method: str, path: str, body: object = None) -> int:
+    try:
+        api.request(method, "/api/v1" + path, body)
+    except urllib.error.HTTPError as error:
+        return error.code
+    return 200
+
+
 def has_ended(api: As) -> bool:
-    return answer(api, "GET", "/api/v1/session")[0] == 401
+    return status_of(api, "GET", "/session") == 401
 
 
 def what_an_admin_has_made_ends_with_her(folder: pathlib.Path) -> None:
@@ -48,20 +58,56 @@ def what_an_admin_has_made_ends_with_her(folder: pathlib.Path) -> None:
         weir(api, "user", "rm", "ann", "--yes", "--keep", "deploy")
         same([has_ended(each) for each in (ann, link, child, kept_child, accomplice, session, data)], [True] * 7)
         refused(401, api, "POST", "/login", {"name": "eve", "password": PASSWORD})
-        same([works(other), works(deploy), plain.get("/api/v1/session")["owner"]], [True, True, "bob"])
+        same([works(other), works(deploy), has_ended(plain)], [True] * 3)
         staying = api.get("/api/v1/operator-credentials")["items"]
         same([each["command"] for each in staying], ["weir token rm deploy", "weir token rm other"])
 
 
-def a_demotion_ends_them_too_and_disabling_only_the_links(folder: pathlib.Path) -> None:
-    with devnet_node(folder) as (_, api, _w):
+def disabling_suspends_them_and_a_demotion_ends_them(folder: pathlib.Path) -> None:
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _w):
         ann = create(api, "ann", admin=True)
-        link, token = admin_token(ann, "link", signIn=True, expires="1d"), admin_token(ann, "ci")
-        check("To end it: weir token rm ci" in weir(api, "user", "disable", "ann", json_lines=False), "the token is not named")
-        check(has_ended(link) and works(token), "the wrong one has ended")
+        link, token, kept = admin_token(ann, "link", signIn=True, expires="1d"), admin_token(ann, "ci"), admin_token(ann, "kept")
+        made = [token, admin_token(token, "child"), create(ann, "eve", admin=True, password=PASSWORD), login(api, "eve")]
+        keys = [s3_client(node, each.post("/api/v1/s3/keys", {"owner": "local"})) for each in (ann, link, token)]
+        bob, code = create(ann, "bob"), token.post("/api/v1/invitations")["code"]
+        text = weir(api, "user", "disable", "ann", "--keep", "kept", json_lines=False)
+        for line in ("suspended the admin token ci", "ended the sign-in link link", "suspended the invitation", "kept the API key"):
+            check(line in text, f"no '{line}' in {text}")
+        same([has_ended(each) for each in (link, *made, login(api, "eve"), kept, bob)], [True] * 6 + [False] * 2)
+        same([s3("GET", "/").status for s3 in keys], [403] * 3)
+        refused(404, api, "POST", "/register", {"name": "ann2", "password": PASSWORD, "invitation": code})
+
         weir(api, "user", "enable", "ann")
+        same([works(each) for each in made] + [has_ended(link)] + [s3("GET", "/").status for s3 in keys], [True] * 5 + [200] * 3)
         weir(api, "user", "demote", "ann")
-        check(has_ended(token), "the token has outlived her rights")
+        same([has_ended(each) for each in (*made, bob, kept)], [True] * 5 + [False])
+
+
+def what_an_admin_gave_to_others_is_listed_and_ends_unless_kept(folder: pathlib.Path) -> None:
+    with devnet_node(folder, *S3_LISTENER) as (node, api, _w):
+        plans = api.post("/api/v1/collections", {"name": "plans"})["id"]
+        for name, keep in (("ann", []), ("eve", ["--keep-issued-keys"])):
+            create(api, name, admin=True, password=PASSWORD)
+            admin, reader = login(api, name), create(api, f"reader-{name}")
+            user = create(admin, f"user-{name}", password=PASSWORD)
+            given = [user, login(api, f"user-{name}"), As(api, admin.post("/api/v1/tokens", {"name": f"app-{name}"})["token"]),
+                     As(api, admin.post("/api/v1/ffs/instances", {"name": name})["token"])]
+            own_key, own_s3 = key_of(user), s3_client(node, user.post("/api/v1/s3/keys"))
+            s3 = s3_client(node, admin.post("/api/v1/s3/keys", {"owner": f"user-{name}"}))
+            admin.request("PUT", f"/api/v1/collections/{plans}/grants/reader-{name}", {"access": "read"})
+            code = admin.post("/api/v1/invitations")["code"]
+            same(sorted(each["kind"] for each in weir(api, "user", "rm", name, "--dry-run")[0]["endedKeys"]),
+                 ["grant", "invitation", "key", "password", "s3", "token", "token"])
+            asked = run_weir("user", "rm", name, "--api", api.base)
+            check(asked.returncode == 2 and f"would end the grant of reader-{name} for the collection plans" in asked.stdout, asked)
+
+            weir(api, "user", "rm", name, "--yes", *keep)
+            statuses = [status_of(each, "GET", "/session") for each in given] + [
+                s3("GET", "/").status, status_of(reader, "GET", f"/collections/{plans}"),
+                status_of(api, "POST", "/login", {"name": f"user-{name}", "password": PASSWORD}),
+                status_of(api, "POST", "/register", {"name": f"new-{name}", "password": PASSWORD, "invitation": code})]
+            same([status < 300 for status in statuses], [bool(keep)] * 8)
+            check(not has_ended(own_key) and own_s3("GET", "/").status == 200, "what the user has made has ended")
 
 
 def a_member_takes_its_own_token_along(folder: pathlib.Path) -> None:
@@ -91,5 +137,6 @@ def the_doctor_names_the_setting_for_public_routes(folder: pathlib.Path) -> None
 
 
 if __name__ == "__main__":
-    run_tests([what_an_admin_has_made_ends_with_her, a_demotion_ends_them_too_and_disabling_only_the_links,
+    run_tests([what_an_admin_has_made_ends_with_her, disabling_suspends_them_and_a_demotion_ends_them,
+               what_an_admin_gave_to_others_is_listed_and_ends_unless_kept,
                a_member_takes_its_own_token_along, the_doctor_names_the_setting_for_public_routes])

@@ -1329,7 +1329,7 @@ export type IpnsRecord = {
 }
 
 export type IssuedKey = {
-  kind: 's3' | 'share'
+  kind: 's3' | 'share' | 'key' | 'token' | 'password' | 'grant' | 'invitation'
   id: string // The access key, or the id of the link.
   owner: string
   name: string // The label of the key, or the path of the link.

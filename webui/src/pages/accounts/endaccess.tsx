@@ -23,6 +23,15 @@ interface EndAccessProps extends Omit<ConfirmProps, 'command' | 'run'> {
   run: (keep: boolean, kept: string[]) => Promise<void>
 }
 
+const kindNames: Record<IssuedKey['kind'], string> = {
+  s3: 'S3 key', share: 'share link', key: 'API key', token: 'token', password: 'password', grant: 'grant of', invitation: 'invitation',
+}
+
+/** Such as "S3 key WEIR…". The name of the key, link or collection follows it. */
+const kindAndId = ({ kind, id }: IssuedKey) => (['share', 'password', 'grant'].includes(kind) ? kindNames[kind] : `${kindNames[kind]} ${shown(id)}`)
+const capitalized = (text: string) => text.charAt(0).toUpperCase() + text.slice(1)
+const identityOf = (key: IssuedKey) => `${key.kind}/${key.owner}/${key.id}`
+
 function EndAccess({ ending, user, credentials, command, run, ...confirm }: EndAccessProps) {
   const [keep, setKeep] = useState(false)
   const [kept, setKept] = useState<string[]>([])
@@ -48,7 +57,7 @@ function EndAccess({ ending, user, credentials, command, run, ...confirm }: EndA
           <h3>{keep ? 'Issued for others, and kept' : 'Issued for others, and ending too'}</h3>
           <ul class={keep ? '' : 'loss'} aria-label="Keys of others">
             {ending.map((key) => (
-              <li key={key.id}>{key.kind === 's3' ? <>S3 key <code>{key.id}</code></> : 'Share link'} <bdi>{shown(key.name)}</bdi> (for <Owner owner={key.owner} />)</li>
+              <li key={identityOf(key)}>{capitalized(kindAndId(key))} <bdi>{shown(key.name)}</bdi> (for <Owner owner={key.owner} />)</li>
             ))}
           </ul>
           <label class="check"><input type="checkbox" checked={keep} onChange={(e) => setKeep(e.currentTarget.checked)} /> Keep these keys working</label>
@@ -74,11 +83,11 @@ export function askDelete(user: UserWithUsage): void {
 
 export function askDisable(user: UserWithUsage): void {
   Promise.all([issuedBy(user), send<User>('PATCH', pathOf(user), { disabled: true, dryRun: true })]).then(([issued, { endedKeys = [], operatorCredentials = [] }]) => {
-    const working = issued.filter(({ id }) => !endedKeys.some((key) => key.id === id))
+    const working = issued.filter((each) => !endedKeys.some((key) => identityOf(key) === identityOf(each)))
     ask(
       <EndAccess title={`Disable ${user.name}?`} ending={endedKeys} user={user} credentials={operatorCredentials} verb="Disable" done="The user is disabled."
         lost={["The user's sign-in, keys and share links, until you enable the user again."]}
-        kept={['All data.', ...working.map((key) => `The ${key.kind === 's3' ? `S3 key ${key.id}` : 'share link'} ${shown(key.name)}, issued for ${shown(key.owner)}.`)]}
+        kept={['All data.', ...working.map((key) => `The ${kindAndId(key)} ${shown(key.name)}, issued for ${shown(key.owner)}.`)]}
         command={(keep, kept) => weir('user disable', [user.name], { 'keep-issued-keys': keep, keep: kept })}
         run={(keep, kept) => send('PATCH', pathOf(user), { disabled: true, keepIssuedKeys: keep, keep: kept })} />,
     )

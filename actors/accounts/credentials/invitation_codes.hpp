@@ -4,6 +4,11 @@
 
 namespace weir::accounts {
 
+inline constexpr std::size_t max_invitation_code = 100;
+inline constexpr std::string_view invitation_id_prefix = "id-";
+
+/// The key of the record, which has only the code's hash.
+std::string key_of_code(std::string_view code);
 /// Spaces around the code are ignored. The invitation may be used or expired.
 result<std::optional<stored<invitation>>> invitation_with_code(const records::reader& state, std::string_view code);
 /// What lists show in place of a code. It is enough to revoke the invitation, but not to register.
