@@ -6,6 +6,7 @@
 #include "actors/recovery/catalog/catalog_marker.hpp"
 #include "actors/recovery/catalog/catalog_renewal.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
+#include "actors/recovery/catalog/pending_changes.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"
 #include "actors/support/service/gate_wakeups.hpp"
 #include "messages/support/log.hpp"
@@ -21,6 +22,9 @@ constexpr const char* catalog_item = "catalog";
 
 /// Bounds the spending when new pieces keep turning out useless.
 constexpr epoch_delta min_marker_gap = epochs_per_day;
+
+/// Ten minutes, so that the revocations of one incident share a piece.
+constexpr epoch_delta withdrawal_delay = 20;
 
 /// A base is begun again when its next segment cannot be written. After this many, each segment waits for that gap.
 constexpr std::ptrdiff_t max_quick_bases = 2;
@@ -170,6 +174,7 @@ private:
       has_read_renewals_ = true;
     }
     note_progress(review, began);
+    WEIR_AWAIT_CHECK(note_withdrawals(&review));
     WEIR_AWAIT_CHECK(remove_obsolete_markers(&review));
     WEIR_AWAIT_CHECK(report(review.waiting_for));
     const auto renewal = can_add_marker(review) ? renewal_due_at(review, renewed_until_, policy_, began) : no_epoch;
@@ -276,6 +281,26 @@ private:
       requested_through_ = {};
   }
 
+  /// A recovery gives back the access that the catalog has, so a withdrawal does not wait for the interval. Each one is
+  /// a counted change, and so comes after `unchanged_until`.
+  task<nothing> note_withdrawals(const catalog_review* review) {
+    if (review->current.empty() || !review->pending_since) {
+      withdrawal_due_ = no_epoch;
+      co_return nothing{};
+    }
+    auto find = [d = env(), after = std::max(withdrawals_read_until_, review->unchanged_until), until = review->at] {
+      return last_withdrawal(d.records(), after, until, *d.stopping);
+    };
+    WEIR_AWAIT(const auto found, run_blocking(pool_lane::history, find));
+    withdrawals_read_until_ = review->at;
+    withdrawn_at_ = std::max(withdrawn_at_, found);
+    if (withdrawn_at_ <= std::max(carried_through_, marked_through_))
+      withdrawal_due_ = no_epoch;
+    else if (withdrawal_due_ == no_epoch && current_epoch() != no_epoch)
+      withdrawal_due_ = std::max(current_epoch() + withdrawal_delay, next_withdrawal_marker_at_);
+    co_return nothing{};
+  }
+
   bool can_add_marker(const catalog_review& review) const {
     return review.settings.catalog && !review.has_waiting_marker && !review.survey.seed.empty()
            && complete_at_ != no_epoch;
@@ -304,7 +329,7 @@ private:
     auto due = std::max(std::min(current_epoch() - age, complete_at_) + interval, epoch{0});
     if (review.last_marker_at != no_epoch)
       due = std::max(due, review.last_marker_at + std::min(interval, min_marker_gap));
-    return due;
+    return withdrawal_due_ == no_epoch ? due : std::min(due, withdrawal_due_);
   }
 
   task<content> store_block(const content_id& id, std::uint32_t copies) const {
@@ -343,6 +368,8 @@ private:
       marker.bucket_name = base_marker_bucket;
     WEIR_AWAIT_CHECK(commit_marker(marker, place, charges));
     marked_through_ = reviewed_at_;
+    if (std::exchange(withdrawal_due_, no_epoch) != no_epoch)
+      next_withdrawal_marker_at_ = current_epoch() + min_marker_gap;
     if (wanted_through_ <= marked_through_)
       payers_.clear();
     if (requested_through_ <= reviewed_at_)
@@ -375,7 +402,10 @@ private:
   revision marked_through_;    ///< the part of the newest marker has at least this one
   bool is_on_ = false, has_pending_changes_ = false;
   revision reviewed_at_, carried_through_;
-  epoch complete_at_ = no_epoch; ///< when the catalog last had every change, or got a new part
+  epoch complete_at_ = no_epoch;                   ///< when the catalog last had every change, or got a new part
+  revision withdrawn_at_, withdrawals_read_until_; ///< the last transaction that took access away
+  epoch withdrawal_due_ = no_epoch;                ///< when it gets a marker, unless a part has it
+  epoch next_withdrawal_marker_at_ = no_epoch;     ///< any user can revoke keys, so such markers are a day apart
   std::string reported_;
   std::set<content_id> held_markers_;
 };

@@ -2,6 +2,7 @@
 
 #include "actors/ipfs/service_pins.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/credentials/tables.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
 #include "messages/types/queue.hpp"
 #include "storage/records/derived_indexes.hpp"
@@ -188,7 +189,40 @@ public:
     }
   }
 
+  result<bool> withdraws_access(const mutation& m) {
+    using enum table_id;
+    switch (m.table) {
+    case tokens:
+      return m.value ? result<bool>{false} : is_lasting_token(m);
+    case s3_keys:
+    case invitations:
+      return !m.value;
+    case share_links: // the node also removes those that have expired
+      return std::ranges::count(transaction_.events, event_kind::share_revoked, &event::kind) > 0;
+    case collection_grants:
+      return loses_rights<collection_grant>(m, [](auto& old, auto& now) { return old.can_write && !now.can_write; });
+    case users:
+      return loses_rights<accounts::user>(m, [](auto& old, auto& now) {
+        return (now.disabled && !old.disabled) || (old.admin && !now.admin)
+               || (!old.password_hash.empty() && old.password_hash != now.password_hash);
+      });
+    default:
+      return false;
+    }
+  }
+
 private:
+  /// Whether the record is removed, or `is_less(before, after)`.
+  template <class Record, class Compare>
+  result<bool> loses_rights(const mutation& m, Compare is_less) {
+    WEIR_TRY(const auto row, value_before(m.table, m.key));
+    if (!row || !m.value)
+      return row.has_value();
+    WEIR_TRY(const auto old, records::decode<Record>(*row));
+    WEIR_TRY(const auto now, records::decode<Record>(*m.value));
+    return is_less(old, now);
+  }
+
   /// The content that the mutation writes, with the fields that its group had then.
   result<content> written_content(const mutation& m) {
     if (records::group_of_row(*m.value).empty())
@@ -431,6 +465,15 @@ result<bool> has_user_change(const records::record_store& store, const committed
   for (const auto& m : transaction.mutations)
     if (auto is_by_user = counter.is_by_user(m); !is_by_user || *is_by_user)
       return is_by_user;
+  return false;
+}
+
+result<bool> withdraws_access(const records::record_store& store, const committed& transaction) {
+  const auto newest = store.snapshot();
+  change_counter counter{store, *newest, transaction};
+  for (const auto& m : transaction.mutations)
+    if (auto withdraws = counter.withdraws_access(m); !withdraws || *withdraws)
+      return withdraws;
   return false;
 }
 

@@ -16,6 +16,9 @@ result<bool> has_counted_change(const records::record_store& store, const record
 /// does not count. errc::compacted.
 result<bool> has_user_change(const records::record_store& store, const committed& transaction);
 
+/// Whether the transaction takes access away that a recovery without it would give back. errc::compacted.
+result<bool> withdraws_access(const records::record_store& store, const committed& transaction);
+
 /// The fields that say what a content, a data set or an FFS CID is called and what it holds.
 result<std::string> naming_fields(table_id table, const std::string& value);
 

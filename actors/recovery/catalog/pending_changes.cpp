@@ -68,6 +68,20 @@ result<unix_ms> time_of_revision(const records::record_store& store, revision at
   return found && !found->empty() ? found->front()->time : unix_ms{};
 }
 
+result<revision> last_withdrawal(const records::record_store& store, revision after, revision until,
+                                 const std::atomic<bool>& stopping) {
+  revision found;
+  const auto visit = [&](const committed_ptr& t) -> result<bool> {
+    WEIR_TRY(const bool withdraws, withdraws_access(store, *t));
+    found = withdraws ? t->rev : found;
+    return true;
+  };
+  const auto read = each_transaction(store, std::max(after, store.oldest()), until, stopping, visit);
+  if (!read && !is_journal_gap(read.error()))
+    return read.error();
+  return found;
+}
+
 result<first_change> first_change_after(records::record_store& store, const catalog_part& part,
                                         const std::atomic<bool>& stopping) {
   WEIR_TRY(const auto row, store.local_find(catalog_local_table, journal_cursor_key));

@@ -26,6 +26,11 @@ struct first_change {
 result<first_change> first_change_after(records::record_store& store, const catalog_part& part,
                                         const std::atomic<bool>& stopping);
 
+/// The last transaction after `after`, up to `until`, that takes access away; 0 if there is none. It blocks. A range
+/// that the journal no longer has is skipped.
+result<revision> last_withdrawal(const records::record_store& store, revision after, revision until,
+                                 const std::atomic<bool>& stopping);
+
 /// Whether the error means that a range of the journal is gone or damaged.
 inline bool is_journal_gap(const error& e) {
   return e.code == errc::compacted || e.code == errc::corrupt;

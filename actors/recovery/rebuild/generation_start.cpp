@@ -48,6 +48,20 @@ status forget_pins(batch_writer& writer) {
   });
 }
 
+/// The end of a login or a cookie is not worth a part of the catalog, so any of them may have ended before the loss.
+status end_sessions(batch_writer& writer) {
+  return writer.for_each<accounts::user_key>(
+      [&](const records::reader& state, const accounts::user_key& listed) -> status {
+        if (!listed.session)
+          return {};
+        WEIR_TRY(const auto token, state.find<access_token>(listed.hash));
+        if (token)
+          writer.batch().erase(token->value);
+        writer.batch().erase(listed);
+        return {};
+      });
+}
+
 /// The new journal has its own revisions.
 status reset_journal_positions(batch_writer& writer) {
   const auto head = writer.state()->at();
@@ -99,6 +113,7 @@ status inherit_limits(const step_context& c, archive_settings& settings) {
 status start_generation(const step_context& c, bool is_overridden) {
   WEIR_CHECK(pause_folder_readers(c));
   WEIR_CHECK(forget_pins(c.writer));
+  WEIR_CHECK(end_sessions(c.writer));
   WEIR_CHECK(reset_journal_positions(c.writer));
 
   WEIR_TRY(const auto stored, c.writer.state()->find<archive_settings>(archive_settings::key));

@@ -2,19 +2,20 @@
 """A collection that its owner lets colleagues read or write. tests/rpc/authorization_test.cpp walks all its routes."""
 import contextlib
 import io
+import json
 import pathlib
 import stat
 import zipfile
 from collections.abc import Iterator
 
-from support.accounts.users import As, create
+from support.accounts.users import PASSWORD, As, Browser, create, login
 from support.checks import refused, same
 from support.cluster.fixture import Cluster
 from support.harness import Api, Process, check, devnet_node, run_tests, same_trees, weir, write_tree
 from support.node.faults import run_weir
 from support.node.s3 import LARGE, S3_LISTENER, s3_client
 from support.polling import eventually
-from support.recovery.steps import ARCHIVE_OPTIONS, await_catalog, recover, seed_words
+from support.recovery.steps import ARCHIVE_OPTIONS, are_deals_settled, await_catalog, recover, run_recover, seed_words
 from support.values import Json, data_of
 
 
@@ -93,6 +94,10 @@ def a_grantee_reaches_nothing_else_of_the_owner(folder: pathlib.Path) -> None:
             same([[e["path"] for e in ann.get(f"/api/v1{each}/entries")["items"]] for each in (route, "/collections/diary")],
                  [["a.txt"], ["secret"]])
         refused(403, bob, "POST", f"{route}/shares", {"path": "a.txt"})
+        ann.post(f"/api/v1/collections/{diary}/copy", {"from": "secret", "to": "template", "into": route.split("/")[-1]})
+        copied = bob.get(f"/api/v1{route}/entry", path="template")["content"]
+        same((copied, bob.get(f"/api/v1/contents/{copied}/files")["name"]), (secret["content"], "template"))
+        check(b"secret" not in bob.request("GET", f"/api/v1/archive?content={copied}", raw=True), "the archive has the private path")
         events = [event for t in bob.everything("/api/v1/events") for event in t["events"]]
         same({event["kind"] for event in events if event["owner"] == "ann"}, {"grant.changed"})
 
@@ -159,7 +164,42 @@ def grants_come_back_in_a_recovery_that_names_the_operators_tokens(folder: pathl
         same(bob.get(f"/api/v1{route}/entry", path="b")["writer"], "bob")
 
 
+def a_revocation_reaches_the_catalog_long_before_its_interval(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0) as cluster:
+        api = (node := cluster.node("node", "--encrypt", "--catalog", "--catalog-interval", "300d").restart()).api
+        cluster.control.post("/devnet/fund", {"address": api.post("/api/v1/wallets", {"name": "default"})["addr"], "amount": "1000FIL"})
+        ann, bob, words = create(api, "ann", password=PASSWORD), create(api, "bob"), seed_words(api)
+        stolen = As(api, api.post("/api/v1/tokens", {"name": "laptop", "admin": True})["token"])
+        session, browser = login(api, "ann"), Browser(api, ann.token)
+        plans_of(ann)
+        eventually(lambda: weir(api, "bucket", "ls") and weir(api, "bucket", "ls")[0]["count"], "the bucket")
+        weir(api, "bucket", "close", "global")
+        eventually(lambda: list(api.everything("/api/v1/pieces")), "the piece")
+        weir(api, "catalog", "write")
+
+        def recovers(names: list[str]) -> bool:
+            cluster.control.post("/devnet/advance", {"epochs": 21})
+            eventually(lambda: are_deals_settled(api), "the deals")
+            done = run_recover(cluster, words, "--dry-run")
+            return done.returncode == 0 and [each["name"] for each in json.loads(done.stdout).get("operatorCredentials", [])] == names
+
+        eventually(lambda: recovers(["laptop"]), "the first catalog")
+        weir(api, "token", "rm", "laptop")
+        weir(api, "user", "disable", "bob")
+        node.kill()  # the journal, not the node's memory, says that a revocation waits
+        api = node.restart().api
+        eventually(lambda: recovers([]), "a catalog without the token")
+        node.kill()
+        recover(cluster, words, "--data", folder / "new")
+        api = cluster.node("new").restart().api
+        for each in (stolen, bob, session):
+            refused(401, As(api, each.token), "GET", "/session")
+        refused(401, As(api, browser.cookie.partition("=")[2]), "GET", "/session")
+        same(As(api, ann.token).get("/api/v1/session")["owner"], "ann")
+
+
 if __name__ == "__main__":
     run_tests([a_writer_syncs_into_the_owners_collection, a_grantee_reaches_nothing_else_of_the_owner,
                an_s3_key_for_the_collection_ends_with_the_grant, a_folder_comes_as_a_zip_archive,
-               grants_come_back_in_a_recovery_that_names_the_operators_tokens])
+               grants_come_back_in_a_recovery_that_names_the_operators_tokens,
+               a_revocation_reaches_the_catalog_long_before_its_interval])
