@@ -95,8 +95,9 @@ definitions describe_values(std::span<const command> commands) {
       {"RATE", "bytes per second (2MiB, 500kB/s), or bits per second (20Mbit, 20Mbps)"},
       {"DURATION", "a number with a unit: 90s, 1h30m, 2d, 1y, 10epochs (an epoch is 30 seconds)"},
       {"AMOUNT", "a number with a unit: 2FIL, 20milliFIL, 500attoFIL; for warm storage, 10USDFC"},
-      {"TIME", "a date (2026-11-21), RFC 3339, Unix seconds or milliseconds, an age (2h), yesterday or latest; after @ "
-               "also whole, the newest whole run, or previous, the run before the latest"},
+      {"TIME",
+       "a local date (2026-11-21), RFC 3339, Unix seconds or milliseconds, an age (2h), yesterday or latest; after @ "
+       "also whole, the newest whole run, or previous, the run before the latest"},
       {"REV", "a revision number, as `weir watch` prints it"},
       {"CID", "a CID; for data on the node, also a content's name or a CID prefix"},
       {"CONTENT", "a content's CID, id or name, or a prefix of its CID or id"},

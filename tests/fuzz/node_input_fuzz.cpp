@@ -25,7 +25,7 @@ int LLVMFuzzerTestOneInput(const std::uint8_t* data, std::size_t size) {
   (void)cli::parse_entry_mtime(text);
   const auto name = api::split_name(text);
   fuzz::require(name.whole.starts_with(name.head) && name.head.find('/') == std::string::npos);
-  (void)api::parse_name_time(name.time, {});
+  (void)api::parse_name_time(name.time, {}, 0);
   if (const auto field = cli::csv_file_name(std::string{text})) {
     const auto back = cli::csv_fields(*field, ',');
     fuzz::require(back && back->size() == 1 && back->front().ends_with(text));

@@ -2,13 +2,13 @@
 
 #include "adapters/json/writer.hpp"
 #include "messages/types/text.hpp"
-#include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
+#include "node/cli/local_dates.hpp"
+#include "node/operations/resolve/name_syntax.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <algorithm>
-#include <chrono>
 
 namespace weir::cli {
 
@@ -30,9 +30,10 @@ result<json::value> api_value(const std::string& placeholder, const std::string&
   } else if (placeholder == "SIZE" || placeholder == "N" || placeholder == "SECONDS" || placeholder == "DEAL_ID") {
     WEIR_TRY(auto number, placeholder == "SIZE" ? parse_size(text) : parse_number(text));
     w.value(number);
-  } else if (placeholder == "TIME") {
-    WEIR_TRY(auto time,
-             parse_time(text, std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1}));
+  } else if (placeholder == "TIME"
+             || (placeholder == "TIME|REVISION" && !is_decimal(trim_spaces(text))
+                 && !api::day_of_name_time(text).empty())) {
+    WEIR_TRY(auto time, parse_local_time(text));
     w.value(time);
   } else if (placeholder == "HEX" && text == "-") {
     WEIR_TRY(auto message, read_user_file("-", max_signed_bytes));

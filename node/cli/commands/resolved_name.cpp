@@ -6,6 +6,7 @@
 #include "node/cli/commands/mistakes.hpp"
 #include "node/cli/commands/names.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/cli/local_dates.hpp"
 
 #include <algorithm>
 #include <chrono>
@@ -73,7 +74,9 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
   if (text.empty())
     return fail(errc::usage, "The name is empty.");
   const auto flag = [](bool is_set) { return std::string{is_set ? "1" : ""}; };
+  const auto utc_offset = utc_offset_of_name(text);
   const query parameters{{"name", text},
+                         {"utcOffset", utc_offset == 0 ? "" : std::to_string(utc_offset)},
                          {"prefer", rules.prefer},
                          {"wholeName", flag(rules.whole_name)},
                          {"owner", c.given().get("owner")},

@@ -1,12 +1,8 @@
 #include "node/cli/named/chosen_run.hpp"
 
-#include "messages/types/times.hpp"
-#include "node/cli/commands/mistakes.hpp"
 #include "node/cli/named/run_headline.hpp"
-#include "node/support/wall_clock.hpp"
 
 #include <algorithm>
-#include <ctime>
 
 namespace weir::cli {
 
@@ -44,36 +40,6 @@ std::string run_text(const std::vector<run_times>& runs, std::int64_t time) {
                                 : "a part of the run that began at " + local_minute(run->started);
 }
 
-/// The last second of the day in the user's time zone.
-std::time_t end_of_local_day(const std::string& day) {
-  std::tm parts{};
-  if (day == "yesterday") {
-    const std::time_t now = devnet_clock()().value / 1000;
-    ::localtime_r(&now, &parts);
-  } else {
-    const std::time_t next = parse_utc(day, "%Y-%m-%d").value_or(0) + 86'400;
-    ::gmtime_r(&next, &parts);
-  }
-  parts.tm_hour = parts.tm_min = parts.tm_sec = 0;
-  parts.tm_isdst = -1;
-  return std::mktime(&parts) - 1;
-}
-
-void note_own_day(context& c, const resolved_name& name, const std::vector<run_times>& runs, std::int64_t time) {
-  const auto end = end_of_local_day(name.answer["selector"].text);
-  const std::int64_t own = (end * 1000) + 999, first = std::min(own, time), last = std::max(own, time);
-  const auto is_between = [&](const run_times& run) {
-    return run.started <= last && (run.ended == 0 ? run.started : run.ended) > first;
-  };
-  if (own == time || (!runs.empty() && std::ranges::none_of(runs, is_between)))
-    return;
-  auto written = local_time_text(end, "%FT%T%z");
-  written.insert(written.size() - 2, ":");
-  const auto other = run_text(runs, own);
-  c.note("note: the date was read in UTC. For the end of your own day" + (other.empty() ? "" : ", with " + other)
-         + ", write " + shell_word(name.name + "@" + written + (name.path.empty() ? "" : "/") + name.path));
-}
-
 } // namespace chosen_runs
 
 void note_chosen_run(context& c, const resolved_name& name) {
@@ -90,8 +56,6 @@ void note_chosen_run(context& c, const resolved_name& name) {
   if (const auto run = std::ranges::find_if(runs, [time](const run_times& each) { return each.started <= time; });
       run != runs.end() && run->is_thinned)
     c.note("warning: the retention rule has removed some versions of that run, so files may be missing.");
-  if (name.answer.has("selector"))
-    note_own_day(c, name, runs, time);
 }
 
 } // namespace weir::cli

@@ -7,6 +7,7 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/resume.hpp"
 #include "node/cli/interrupt.hpp"
+#include "node/cli/local_dates.hpp"
 #include "node/cli/recovery/alert_setup.hpp"
 #include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/default_setup.hpp"
@@ -40,7 +41,7 @@ status read_vault_options(const parsed& given, recovery::recovery_request& reque
     return {};
   if (given.has("chain"))
     return fail(errc::usage, "--at selects an earlier catalog of a vault, so it cannot be combined with --chain.");
-  WEIR_TRY(request.options.at.value, parse_time(given.get("at"), wall_clock().value));
+  WEIR_TRY(request.options.at.value, parse_local_time(given.get("at")));
   return {};
 }
 

@@ -188,13 +188,12 @@ private:
       return choose_run(std::move(found), reading);
     std::optional<unix_ms> time;
     if (reading.time) {
-      WEIR_TRY(time, parse_name_time(*reading.time, c_.node->world.wall())); // the clock that dates the versions
+      const auto now = c_.node->world.wall(); // the clock that dates the versions
+      WEIR_TRY(time, parse_name_time(*reading.time, now, q_.utc_offset));
       const auto all = found;
       std::erase_if(found, [&](const name_candidate& each) { return *time < each.created; });
       if (found.empty())
-        return fail(errc::not_found,
-                    std::string{day_of_name_time(*reading.time).empty() ? "" : "The date is read in UTC. "}
-                        + "Nothing had this name at that time. It is newer: " + candidates_text(all),
+        return fail(errc::not_found, "Nothing had this name at that time. It is newer: " + candidates_text(all),
                     parts_.head);
     }
     const bool is_preferred = std::ranges::count(found, q_.prefer, &name_candidate::kind) > 0;

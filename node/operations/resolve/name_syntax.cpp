@@ -25,12 +25,14 @@ name_parts split_name(std::string_view text) {
   return parts;
 }
 
-result<unix_ms> parse_name_time(std::string_view text, unix_ms now) {
+result<unix_ms> parse_name_time(std::string_view text, unix_ms now, std::int64_t utc_offset_s) {
   constexpr std::int64_t day_ms = 86'400'000;
-  const auto time = parse_time(text, now.value);
+  const bool is_day = !day_of_name_time(text).empty();
+  const auto offset_ms = is_day ? utc_offset_s * 1000 : 0;
+  const auto time = parse_time(text, now.value + offset_ms);
   if (!time)
     return fail(errc::invalid_argument, time.error().message, time.error().value);
-  return unix_ms{day_of_name_time(text).empty() ? *time : *time + day_ms - 1};
+  return unix_ms{is_day ? *time + day_ms - 1 - offset_ms : *time};
 }
 
 std::string day_of_name_time(std::string_view text) {

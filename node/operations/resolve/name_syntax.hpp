@@ -20,8 +20,8 @@ struct name_parts {
 name_parts split_name(std::string_view text);
 
 /// Reads the TIME of a name as `parse_time` does, except that a date alone, or "yesterday", is the end of that day in
-/// UTC. errc::invalid_argument.
-result<unix_ms> parse_name_time(std::string_view text, unix_ms now);
+/// the time zone that is `utc_offset_s` ahead of UTC. errc::invalid_argument.
+result<unix_ms> parse_name_time(std::string_view text, unix_ms now, std::int64_t utc_offset_s);
 
 /// The date that TIME is, as 2026-11-21, or "yesterday". Empty if it is no whole day.
 std::string day_of_name_time(std::string_view text);

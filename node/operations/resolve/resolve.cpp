@@ -73,6 +73,8 @@ void resolve_name_request::describe(schema::builder& f) {
   f("cost", cost, "Add the summary with its deals and their price.");
   f("parts", parts, "Add the summary with the ids of its contents, unless the name means a collection.");
   f("names", names, "Add the summary, and whether the seed words would recover the names.");
+  f("utcOffset", utc_offset, "The seconds by which the time zone of a date in TIME is ahead of UTC.")
+      .range(-86'400, 86'400);
 }
 
 namespace resolve_ops {

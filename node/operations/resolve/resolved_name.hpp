@@ -52,6 +52,7 @@ struct resolve_name_request {
   std::string name, prefer;
   owner_id owner;
   bool whole_name = false, own = false, exact = false, summary = false, cost = false, parts = false, names = false;
+  std::int64_t utc_offset = 0; ///< in seconds
   void describe(schema::builder& f);
 };
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """Naming the runs of a collection, seeing what its history stores, and removing paths from it."""
+import calendar
 import os
 import pathlib
 import re
@@ -33,7 +34,7 @@ def a_run_has_a_name_that_get_takes(folder: pathlib.Path) -> None:
         check("does not keep versions" in run_weir("cat", "plain@previous/a", "--api", api.base).stderr, "no warning")
 
 
-def a_date_says_when_the_users_day_has_another_run(folder: pathlib.Path) -> None:
+def a_date_is_a_day_in_the_users_time_zone(folder: pathlib.Path) -> None:
     """The runs are at 17:30 UTC, which is 02:30 of the next day in Tokyo."""
     now = time.gmtime()
 
@@ -52,12 +53,19 @@ def a_date_says_when_the_users_day_has_another_run(folder: pathlib.Path) -> None
 
         date = weir(api, "snapshots", "home")[-1]["time"][:10]
         for day in (date, "yesterday"):
+            text, said = cat(f"home@{day}/a", "PST8")
+            check(text == "spoilt" and re.search(rf"using the run that ended at {date} 09:3\d PST", said), said)
             text, said = cat(f"home@{day}/a", "JST-9")
-            check(text == "spoilt" and re.search(r"using the run that ended at \S+ 02:3\d JST", said), said)
-            check("read in UTC" in said and f"write home@{date}T23:59:59+09:00/a" in said, said)
-            check("UTC" not in cat(f"home@{day}/a", "PST8")[1], "a note although the run is the same")
-        text, said = cat(f"home@{date}T23:59:59+09:00/a", "JST-9")
-        check(text == "good" and f"ended at {date} 02:3" in said and "UTC" not in said, said)
+            check(text == "good" and re.search(rf"using the run that ended at {date} 02:3\d JST", said), said)
+        same(cat(f"home@{date}T23:59:59Z/a", "JST-9")[0], "spoilt")
+        same(cat(f"home@{date}/a", "UTC0")[0], "spoilt")
+
+        # In an option, a date is the start of the day. The second run ends on the day before only in UTC.
+        tomorrow = time.strftime("%F", time.gmtime(calendar.timegm(time.strptime(date, "%Y-%m-%d")) + 86_400))
+        for zone, text in (("JST-9", "good"), ("UTC0", "spoilt")):
+            done = run_weir("api", "entries.download", "home", "--path", "a", "--as-of", tomorrow, "--api", api.base,
+                            env={**os.environ, "TZ": zone})
+            same(done.stdout, text)
 
 
 def rows(usage: list[dict]) -> list[tuple]:
@@ -185,7 +193,7 @@ def a_second_content_encoding_field_leaves_no_comma(folder: pathlib.Path) -> Non
 
 
 if __name__ == "__main__":
-    run_tests([a_run_has_a_name_that_get_takes, a_date_says_when_the_users_day_has_another_run,
+    run_tests([a_run_has_a_name_that_get_takes, a_date_is_a_day_in_the_users_time_zone,
                du_lists_the_largest_with_their_old_versions, du_and_forget_go_through_many_versions,
                forget_removes_a_path_from_all_history, rm_of_a_path_leaves_its_copies,
                an_s3_write_drops_what_weir_derived_from_other_bytes, a_second_content_encoding_field_leaves_no_comma])
