@@ -2,11 +2,13 @@
 
 #include "actors/jobs/interrupted_run.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/queue/kept_backups.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "actors/store/holdings/pieces/block_index.hpp"
 #include "messages/types/times.hpp"
 #include "storage/records/backup.hpp"
+#include "storage/records/facts.hpp"
 #include "storage/support/data_folder.hpp"
 
 #include <algorithm>
@@ -137,8 +139,18 @@ result<data_folder> open_restore_target(const fs::path& backup, const fs::path& 
   return data_folder::open(data);
 }
 
-status mark_as_restored(const fs::path& records_folder) {
+/// Pauses the payments of a single node, whose backup lacks the deals that were made later. The records of a cluster
+/// must not diverge from its log: a running majority has those deals, and `recover-majority` pauses by itself.
+status mark_as_restored(const fs::path& records_folder, unix_ms now) {
   WEIR_TRY(const auto store, records::record_store::open(records_folder));
+  WEIR_TRY(const bool is_of_cluster, cluster::is_clustered(*store->snapshot()));
+  WEIR_TRY(const auto pause, store->snapshot()->find<cluster::payment_pause>(cluster::payment_pause::key));
+  if (!is_of_cluster && !pause) {
+    transaction_builder t;
+    t.put(cluster::payment_pause{paused_by_restore, now});
+    t.say(event_kind::payments_paused, "cluster", {}, {records::fact("reason", paused_by_restore)});
+    WEIR_CHECK(store->commit(t.take(), now));
+  }
   return recovery::set_restored_mark(*store, true);
 }
 
@@ -221,7 +233,7 @@ fs::path find_external_backup(const records::reader& state, const fs::path& data
   return {};
 }
 
-result<restored_backup> restore_backup(const fs::path& backup, const fs::path& data) {
+result<restored_backup> restore_backup(const fs::path& backup, const fs::path& data, unix_ms now) {
   std::error_code ignored;
   if (!fs::exists(backup / "CURRENT", ignored) || !fs::is_directory(backup / "journal", ignored)
       || backup.extension() == ".partial")
@@ -241,7 +253,7 @@ result<restored_backup> restore_backup(const fs::path& backup, const fs::path& d
     fs::remove_all(aside, ignored);
     return copied.error();
   }
-  WEIR_CHECK(mark_as_restored(aside));
+  WEIR_CHECK(mark_as_restored(aside, now));
   WEIR_CHECK(exchange_folders(aside, folder.records()));
   const bool was_empty = fs::is_empty(aside, ignored) && fs::remove(aside, ignored);
   WEIR_TRY(const auto store, records::record_store::open(folder.records()));

@@ -35,6 +35,8 @@ struct restored_backup {
 
 /// Replaces the records of a stopped node with a verified copy of the backup, and creates the data folder if needed.
 /// The backup is only read. After an error or a crash the folder has either its previous records or the restored ones.
-result<restored_backup> restore_backup(const std::filesystem::path& backup, const std::filesystem::path& data);
+/// The restored records of a single node have their payments paused.
+result<restored_backup> restore_backup(const std::filesystem::path& backup, const std::filesystem::path& data,
+                                       unix_ms now);
 
 } // namespace weir::queue

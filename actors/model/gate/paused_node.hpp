@@ -14,6 +14,9 @@ inline bool is_node_paused(const records::reader& state) {
   return !pause || pause->has_value();
 }
 
+/// The reason of a pause that also ends when the chain shows that the restored records account for every deal.
+inline constexpr const char* paused_by_restore = "restore";
+
 /// The reason of a pause that never ends. The node's records know nothing of its later deals, so those would go
 /// unrenewed, and its history could outrank a newer one.
 inline constexpr const char* recovery_without_chain = "recovery without a chain";

@@ -1,9 +1,8 @@
 // Brings records that were restored from a backup up to date with the chain.
-#include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/gate/paused_node.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "actors/recovery/rebuild/node_choice.hpp"
 #include "actors/recovery/rebuild/warm_adoption.hpp"
-#include "storage/records/facts.hpp"
 
 namespace weir::recovery {
 
@@ -55,10 +54,9 @@ result<adopted_deals> adopt_deals_of_wallets(const sources& chain, records::reco
     WEIR_CHECK(adopt_later_warm_copies(chain, search, writer, counts));
   WEIR_TRY(const bool is_incomplete, has_unlisted_deals(search));
   counts.has_paused = counts.unknown > 0 || is_incomplete;
-  if (counts.has_paused)
-    writer.batch()
-        .put(cluster::payment_pause{"restore", chain.time})
-        .say(event_kind::payments_paused, "cluster", {}, {records::fact("reason", "restore")});
+  WEIR_TRY(const auto pause, writer.state()->find<cluster::payment_pause>(cluster::payment_pause::key));
+  if (pause && pause->value.reason == paused_by_restore && !counts.has_paused)
+    writer.batch().erase(pause->value).say(event_kind::payments_resumed, "cluster");
   WEIR_CHECK(writer.commit());
   return counts;
 }

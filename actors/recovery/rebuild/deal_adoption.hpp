@@ -19,8 +19,8 @@ struct adopted_deals {
 result<adopted_deals> adopt_deals(const sources& chain, const deal_search& search, bool is_listing_complete,
                                   provider_pool& providers, batch_writer& writer);
 
-/// Lists the deals of the store's wallet addresses and its warm copies, and adopts them. Pauses the payments if it
-/// cannot account for some. errc::not_found if the chain knows none of the addresses although the store has deals.
+/// Lists the deals of the store's wallet addresses and its warm copies, and adopts them. Ends the pause of the restore
+/// if it can account for all. errc::not_found if the chain knows none of the addresses although the store has deals.
 result<adopted_deals> adopt_deals_of_wallets(const sources& chain, records::record_store& store);
 
 } // namespace weir::recovery

@@ -4,6 +4,7 @@
 #include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/recover.hpp"
 #include "node/support/folder/folder_parts.hpp"
+#include "node/support/wall_clock.hpp"
 
 namespace weir::cli {
 
@@ -32,12 +33,12 @@ result<int> restore_store(context& c) {
   recovery::recovery_request request;
   if (has_chain)
     WEIR_CHECK(prepare_chain_access(c, request));
-  WEIR_TRY(const auto restored, queue::restore_backup(c.argument(0), data));
+  WEIR_TRY(const auto restored, queue::restore_backup(c.argument(0), data, wall_clock()));
   for (const auto& part : missing_parts(data))
     c.note("The folder `" + part
            + "` is missing or empty. If its disk is not mounted, mount it before you start the node.");
   WEIR_CHECK(forget_parts(data));
-  recovery::adopted_deals deals;
+  recovery::adopted_deals deals{.has_paused = !restored.is_of_cluster};
   if (has_chain) {
     WEIR_TRY(deals, adopt_after_restore(request, restored.is_of_cluster));
   }
@@ -46,9 +47,8 @@ result<int> restore_store(context& c) {
     json::writer w;
     w.begin_object().member("data", data.string()).member("revision", restored.at.value);
     if (has_chain)
-      w.member("adoptedDeals", deals.added)
-          .member("unknownDeals", deals.unknown)
-          .member("paymentsPaused", deals.has_paused);
+      w.member("adoptedDeals", deals.added).member("unknownDeals", deals.unknown);
+    w.member("paymentsPaused", deals.has_paused);
     c.object(w.member("replacedRecords", replaced).end_object().take());
   } else {
     c.line("Restored the records of revision " + std::to_string(restored.at.value) + " into " + data.string() + ".");
@@ -68,13 +68,13 @@ result<int> restore_store(context& c) {
            + (std::filesystem::exists(data / "cluster", ignored) ? "start the node." : "join it with a new folder.")
            + " Otherwise run `weir cluster recover-majority` on this folder first.");
   else if (!has_chain)
-    c.note("The node does not know the deals that were made after the backup, and can pay for those copies again. To "
-           "adopt them, repeat the command with --chain before you start the node.");
+    c.note("The node does not know the deals that were made after the backup. To adopt them, "
+           "repeat the command with --chain before you start the node.");
   else if (deals.unknown > 0)
     c.note("Deals of pieces that the backup does not know are neither adopted nor renewed: "
            + std::to_string(deals.unknown) + ". `weir recover` finds their contents.");
   if (deals.has_paused)
-    c.note("Payments are paused, because the backup does not account for all deals and the node could buy the same "
+    c.note("Payments are paused, because the backup may not account for all deals and the node could buy the same "
            "copies again. Nothing is repaired or renewed until you run `weir resume`.");
   return 0;
 }

@@ -147,6 +147,33 @@ def a_copy_of_the_data_folder_is_restored_as_a_backup(folder: pathlib.Path) -> N
         a.check_files("first")
 
 
+def a_restore_without_the_chain_pays_for_no_copy_again(folder: pathlib.Path) -> None:
+    with archive(folder) as a:
+        cluster, node = a.cluster, a.cluster.members[0]
+        piece = piece_of(a.store("first")[0])
+        backup = back_up(a, folder)
+        slash_a_deal(a, piece)
+        await_copies(a, piece)
+        node.stop()
+        before = market_deals(cluster)
+
+        restore = ("store", "restore", backup, "--data", node.folder)
+        report, = weir(None, *restore)
+        node.restart()
+        advance(a, 1000)
+        eventually(lambda: deal_ids(a, "slashed"), "the slashed deal")
+        eventually(lambda: "payments-paused" in [each["code"] for each in a.api.get("/api/v1/conditions")["items"]], "the pause")
+        advance(a, 100)
+        check(report["paymentsPaused"] and market_deals(cluster) == before, f"a copy was bought again: {report}")
+        node.stop()
+
+        report, = weir(None, *restore, "--chain", cluster.devnet.addresses["rpc"])
+        check(report["adoptedDeals"] == 1 and not report["paymentsPaused"], str(report))
+        node.restart()
+        slash_a_deal(a, piece)
+        await_copies(a, piece)
+
+
 def a_restored_backup_adopts_later_repairs_and_renewals(folder: pathlib.Path) -> None:
     with archive(folder) as a:
         cluster, node = a.cluster, a.cluster.members[0]
@@ -181,4 +208,4 @@ def a_restored_backup_adopts_later_repairs_and_renewals(folder: pathlib.Path) ->
 if __name__ == "__main__":
     run_tests([a_proposal_that_is_published_after_the_recovery_is_adopted, deals_after_a_long_pause_start_in_the_future,
                a_backup_on_a_new_disk_asks_for_the_old_words, a_copy_of_the_data_folder_is_restored_as_a_backup,
-               a_restored_backup_adopts_later_repairs_and_renewals])
+               a_restore_without_the_chain_pays_for_no_copy_again, a_restored_backup_adopts_later_repairs_and_renewals])

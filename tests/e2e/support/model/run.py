@@ -189,6 +189,7 @@ class Run:
             shutil.rmtree(node.folder)
         weir(None, "store", "restore", max(target.iterdir()), "--data", node.folder)
         node.restart()
+        weir(self.site.api, "resume")
         if is_empty:
             self.site.api.post("/api/v1/wallets/restore", {"words": words, "addresses": 4})
             self.items = {name: item for name, item in self.items.items() if item.way.has_deals}
