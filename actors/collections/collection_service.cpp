@@ -81,8 +81,6 @@ collection_service::collection_service(collection_parts given)
 status collection_service::start(const records::reader& state) {
   if (parts.versions.on || !parts.versions.keep.keeps_all())
     mark(default_key);
-  if (const auto text = within_warning(parts.versions.keep.within_s, parts.versions.max_within_s); !text.empty())
-    spdlog::warn("{}", text);
   WEIR_CHECK(state.each<dataset_content>(
       [this, &state](const stored<dataset_content>& found) { mark_if_linked(state, found.value.content); }));
   if (parts.multiparts) {

@@ -1,7 +1,7 @@
 #include "actors/collections/policy_changes.hpp"
 
 #include "actors/model/accounts/user_limits.hpp"
-#include "actors/model/collections/expiry_rules.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/store/content/locked_copies.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/records/transaction_batch.hpp"
@@ -53,7 +53,7 @@ status apply_versioning(const policy_change& change, collection_policy& policy, 
           change.keep_yearly.value_or(keep.yearly),
           keep.within_s};
   if (change.keep_within)
-    set_within(policy, change.keep_within->seconds, change.keep_within->with_months);
+    set_within(policy, change.keep_within->seconds);
   policy.object_lock = policy.object_lock || change.object_lock;
   const bool implied = change.object_lock || (keep != before && !keep.keeps_all());
   if (change.versions.value_or(implied))
@@ -64,7 +64,7 @@ status apply_versioning(const policy_change& change, collection_policy& policy, 
     return fail(errc::precondition, "A collection with object lock must keep versions.");
   if (policy.versioning == versioning_state::off) {
     keep = {};
-    policy.max_within_s = 0;
+    set_within(policy, 0);
   }
   return {};
 }
@@ -151,7 +151,7 @@ result<transaction_builder> set_default_policy(const records::reader& state, con
   WEIR_TRY(const auto before, policy_of(state, collection_policy::node_default));
   collection_policy after{collection_policy::node_default,
                           given.on.value_or(true) ? versioning_state::on : versioning_state::off, given.keep};
-  set_within(after, given.keep.within_s, given.max_within_s);
+  set_within(after, given.keep.within_s);
   transaction_builder t;
   if (records::encode(before) != records::encode(after))
     t.put(after).say(event_kind::archive_changed, "versions");

@@ -1,7 +1,7 @@
 #include "actors/collections/policy_requests.hpp"
 
+#include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/contents/options.hpp"
-#include "messages/types/units.hpp"
 
 namespace weir::schema {
 
@@ -12,10 +12,7 @@ type retention_span_type() {
   return {.is = type::kind::integer,
           .get = [](const void* p) { return static_cast<std::int64_t>(static_cast<const span*>(p)->seconds); },
           .set = [](void* p, std::int64_t number) { *static_cast<span*>(p) = {static_cast<std::uint64_t>(number)}; },
-          .parse = [](void* p, std::string_view text) -> status {
-            static_cast<span*>(p)->with_months = parse_seconds_with_months(text).value_or(retention_rule::max_within_s);
-            return {};
-          }};
+          .parse = [](void* /* p */, std::string_view text) { return collections::check_within_text(text); }};
 }
 
 type arrival_rhythm_type() {

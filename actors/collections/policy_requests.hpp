@@ -5,10 +5,9 @@
 
 namespace weir::collections {
 
-/// A number of seconds that may have been given as a text, in which a bare "m" has two readings.
+/// A number of seconds whose text must not have a bare "m".
 struct retention_span {
   std::uint64_t seconds = 0;
-  std::uint64_t with_months = 0; ///< 0 if it was given as a number
 };
 
 } // namespace weir::collections

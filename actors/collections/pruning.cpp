@@ -198,15 +198,14 @@ private:
     return decision.release.permit;
   }
 
-  /// When the rules end an old version, if the retention rule keeps every version for `within_s`.
-  std::optional<unix_ms> removal_time(const found_version& old, std::uint64_t within_s) const {
+  /// When the rules end an old version.
+  std::optional<unix_ms> removal_time(const found_version& old) const {
     const auto by_lifecycle = noncurrent_expiry(policy_, old, old_files_);
-    auto rule = policy_.keep;
+    const auto& rule = policy_.keep;
     if (rule.keeps_all() || files_ < rule.last)
       return by_lifecycle;
     if (rule == retention_rule{.last = rule.last})
       return unix_ms{};
-    rule.within_s = within_s;
     // A clock that was behind has also put the version into the wrong periods. The gate adds `gain` again.
     const auto gain = now_.gain_since(head_when_replaced(old).lead);
     const auto written = old.entry.modified <= old.replaced ? old.entry.modified : unix_ms{};
@@ -241,11 +240,9 @@ private:
   }
 
   status consider_old(found_version old) {
-    if (const auto time = removal_time(old, policy_.keep.within_s); time && !is_last_undisturbed(old.entry)) {
-      const auto longest = longest_within(policy_);
-      const auto latest = longest == policy_.keep.within_s ? time : removal_time(old, longest);
+    if (const auto time = removal_time(old); time && !is_last_undisturbed(old.entry)) {
       const auto newer = successors_of(old.entry);
-      WEIR_TRY(const auto permit, ask({old.entry, newer, *time, *latest, head_when_replaced(old).lead}));
+      WEIR_TRY(const auto permit, ask({old.entry, newer, *time, head_when_replaced(old).lead}));
       WEIR_TRY(const bool is_spared, permit ? spared_.keeps(old, is_deleted_) : result<bool>{false});
       if (permit && spared_.precedes_loss(old)) {
         add_outcome(due, {.held = 1,

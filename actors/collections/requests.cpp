@@ -25,8 +25,6 @@ result<collection_view> collection_view::of(const records::reader& state, collec
   collection_view view{std::move(record)};
   WEIR_TRY(view.policy, policy_of(state, view.id));
   WEIR_TRY(view.old, totals_of(state, view.id));
-  view.applied_within_s = longest_within(view.policy);
-  view.warning = within_warning(view.policy.keep.within_s, view.applied_within_s);
   WEIR_TRY(view.backup, backup_source_of(state, view.id));
   return view;
 }
@@ -44,8 +42,7 @@ void collection_view::describe(schema::builder& f) {
   describe_policy(f, policy);
   f("oldVersions", old.versions, "The number of old versions and delete markers.");
   f("oldVersionsSize", old.size, "The sum of their sizes.");
-  f("keepWithinApplied", applied_within_s, "In seconds. It exceeds `keepWithin` while that can also mean months.");
-  f("warning", warning, "Set while the retention rule is ambiguous, or versions are dated in the future.").omit_empty();
+  f("warning", warning, "Set while versions are dated in the future.").omit_empty();
   f("wouldRemove", would_remove, "After a change with `dryRun`: what its rules would remove at once.").omit_empty();
   f("backup", backup, "Set if it is a backup, whose next run undoes other changes.").omit_empty();
   f("access", access, "`read` or `write` if another owner has granted it to the caller.").omit_empty();

@@ -23,7 +23,6 @@ struct backup_source {
 struct collection_view : collection {
   collection_policy policy{};
   version_totals old{};
-  std::uint64_t applied_within_s = 0;
   std::string warning{};
   std::optional<prune_outcome> would_remove{}; ///< set by a dry run of a change
   std::optional<backup_source> backup{};

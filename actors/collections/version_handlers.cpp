@@ -144,7 +144,8 @@ task<due_removals> on_due_removals(const request_context& c, const due_removals_
     WEIR_CO_TRY(const auto parent, c.newest()->find<collection>(policy.value.collection));
     if (!parent || !has_expiry(policy.value))
       continue;
-    WEIR_AWAIT(const auto due, count_due_versions(c, policy.value));
+    WEIR_CO_TRY(const auto rules, policy_of(*c.newest(), parent->value.id));
+    WEIR_AWAIT(const auto due, count_due_versions(c, rules));
     if (due.versions + due.expired + due.held > 0)
       found.items.push_back(
           {parent->value.id, parent->value.name, parent->value.owner, due.versions, due.size, due.expired, due.held});

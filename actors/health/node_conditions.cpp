@@ -241,6 +241,8 @@ std::vector<condition> present_conditions(const health_node& node, const summary
   if (found.empty() && !(node.options.has_network && evidence_of(node.env.world).is_stale())) // else the cause is known
     add_failing_services(node, found);
   add_chain_conditions(node, summary, found);
+  if (const auto& units = node.options.unclear_units; !units.empty())
+    found.push_back(condition::of(unit_unclear, "node", "settings", {errc::invalid_argument, join_with(units, " ")}));
   if (const auto shelf = node.shelf.lock())
     add_disk_conditions(shelf->ledger().disk(), found);
   return found;

@@ -71,7 +71,8 @@ struct collection_policy {
   std::uint32_t lock_days = 0, lock_years = 0; ///< of `default_lock`; exactly one is set
   std::vector<lifecycle_rule> lifecycle;
   std::vector<entry_tag> tags;
-  /// The longest time that the text of `keep.within_s` can mean, where "6m" can be months. 0 if it was not recorded.
+  /// Only for `policy_of`, which migrates a stored "6m" to months: the longest time that the text of `keep.within_s`
+  /// can mean. 0 if it was not recorded.
   std::uint64_t max_within_s = 0;
   arrival_rhythm expect_every{};
 

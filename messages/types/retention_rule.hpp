@@ -33,7 +33,6 @@ struct retention_rule {
 struct version_options {
   std::optional<bool> on{}; ///< a rule implies true
   retention_rule keep{};
-  std::uint64_t max_within_s = 0; ///< `keep.within_s` if each bare "m" of its text means months
 };
 
 } // namespace weir

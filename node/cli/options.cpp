@@ -4,6 +4,7 @@
 #include "messages/types/text.hpp"
 #include "messages/types/token_amount.hpp"
 #include "messages/types/units.hpp"
+#include "node/config/unit_check.hpp"
 
 #include <algorithm>
 #include <array>
@@ -88,7 +89,12 @@ result<std::string> checked_value(const option& o, const std::string& v) {
   if (o.argument == "TOKEN" && v.empty()) // as from "$(cat FILE)" of a missing file
     return fail(errc::usage, "--" + o.name + " is empty. Give a token, or leave the option out.");
   auto form = checked_form(o.argument, v);
-  return form ? form : fail(errc::usage, "--" + o.name + " " + v + ": " + form.error().message);
+  if (!form)
+    return fail(errc::usage, "--" + o.name + " " + v + ": " + form.error().message);
+  const auto equals = o.name == "set" ? v.find('=') : std::string::npos; // NAME=VALUE
+  WEIR_CHECK(equals == std::string::npos ? check_unit(o.name, v)
+                                         : check_unit(v.substr(0, equals), v.substr(equals + 1)));
+  return form;
 }
 
 /// An amount of USDFC is checked by the node, and only these commands take one.
@@ -114,7 +120,7 @@ status check_arguments(const command& c, std::vector<std::string>& given) {
       return fail(errc::usage, given[i] + ": " + form.error().message);
     given[i] = *std::move(form);
   }
-  return {};
+  return c.name == "cluster policy set" ? check_unit(given[0], given[1]) : status{};
 }
 
 } // namespace

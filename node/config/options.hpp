@@ -132,6 +132,8 @@ struct node_options {
 
   bool is_budget_waived = false; ///< `budget` was given as `none`
   bool is_simulated = false;     ///< the folder has recorded its chain as simulated; `runtime::start` sets it
+
+  std::vector<std::string> unclear_units; ///< the errors of `check_unit` for the configuration file
 };
 
 struct setting {

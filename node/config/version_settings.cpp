@@ -19,8 +19,8 @@ status into_keep_within(version_options& versions, const std::string& text) {
   if (!parsed || *parsed > static_cast<std::uint64_t>(retention_rule::max_within_s))
     return fail(errc::invalid_argument, "The duration must be at most 100 years, such as 30d.", text);
   constexpr std::uint64_t max = retention_rule::max_within_s;
-  versions.keep.within_s = *parsed;
-  versions.max_within_s = std::min(parse_seconds_with_months(text).value_or(max), max);
+  // A file or a cluster's policy can have "6m". The node must start with it, and must not remove versions early.
+  versions.keep.within_s = std::min(parse_seconds_with_months(text).value_or(max), max);
   return {};
 }
 
@@ -35,8 +35,7 @@ std::map<std::string, std::string> version_settings_in_force(const node_options&
           {"keep-weekly", std::to_string(keep.weekly)},
           {"keep-monthly", std::to_string(keep.monthly)},
           {"keep-yearly", std::to_string(keep.yearly)},
-          {"keep-within", options.versions.max_within_s > keep.within_s ? std::to_string(keep.within_s / 60) + "m"
-                                                                        : std::to_string(keep.within_s) + "s"}};
+          {"keep-within", std::to_string(keep.within_s) + "s"}};
 }
 
 } // namespace weir

@@ -192,7 +192,8 @@ status runtime::impl::grow() {
                   options.heartbeat,
                   options.alert_url,
                   std::chrono::milliseconds{options.heartbeat_interval_ms},
-                  options.notify_desktop};
+                  options.notify_desktop,
+                  options.unclear_units};
   config_limits = rules.ffs.limits;
   if (member) {
     WEIR_TRY(member->context()->replication, cluster::make_replication(options, folder.root(), folder.pieces(), ipfs));

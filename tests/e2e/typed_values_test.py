@@ -19,27 +19,31 @@ def a_time_with_am_or_pm_is_stored_as_earlier_releases_read_it(folder: pathlib.P
         check(done.returncode != 0 and "am or pm" in done.stderr, done)
 
 
-def doubtful_units_get_a_warning(folder: pathlib.Path) -> None:
+def a_command_refuses_an_unclear_unit(folder: pathlib.Path) -> None:
     def complaints(*options: object) -> str:
         """The data folder is a file, so the node ends after it has read its settings."""
-        return run_weir("node", "--data", folder / "weir.toml", *options, env=home_in(folder)).stderr
+        return run_weir("node", "--data", folder / "file", *options, env=home_in(folder)).stderr
 
-    write_tree(folder, {"weir.toml": b"min-free = 5\n"})
-    told = complaints("--config", folder / "weir.toml", "--keep-free", "20", "--upload-limit", "20Mb")
-    for warning in ("keep-free has no unit, so it is 20 bytes", "min-free has no unit", "20Mb means 20000000 bytes per second"):
-        check(warning in told, told)
+    write_tree(folder, {"file": b""})
+    init = ("init", "--network", "none", "--yes", *FREE_PORTS)
+    for words, fix in ((("node", "--keep-free", "20"), "20GiB or 20B"), (("node", "--upload-limit", "20Mb"), "20Mbit"),
+                       (("node", "--budget", "5/30d"), "5FIL/30d"), (("node", "--keep-within", "6m"), "6min or 186d"),
+                       ((*init, "--keep-free", "20"), "20GiB"), ((*init, "--set", "max-fee=1"), "1FIL or 1attoFIL"),
+                       (("user", "set", "ann", "--quota", "20"), "20GiB"), (("cluster", "policy", "set", "max-price", "1"), "1FIL")):
+        done = run_weir(*words, env=home_in(folder))
+        check(done.returncode == 2 and fix in done.stderr, done)
     told = complaints("--keep-free", "20GiB", "--min-free", "0", "--disk-limit", 10**12, "--small-block", "20", "--upload-limit", "20MB")
-    check("warning" not in told, told)
+    check(told == complaints(), told)
     check("bits or bytes" in complaints("--upload-limit", "20Mb/s"), "an ambiguous rate was accepted")
 
 
 def a_stopped_node_with_port_0_is_reported_as_stopped(folder: pathlib.Path) -> None:
-    done = run_weir("init", "--network", "none", "--yes", "--set", "keep-free=20", *FREE_PORTS, env=home_in(folder))
-    check(done.returncode == 0 and "keep-free has no unit" in done.stderr, done)
+    done = run_weir("init", "--network", "none", "--yes", *FREE_PORTS, env=home_in(folder))
+    check(done.returncode == 0, done)
     done = run_weir("ls", env=home_in(folder))
     check(done.returncode != 0 and "unreachable: The node is not running. Start its service" in done.stderr, done)
 
 
 if __name__ == "__main__":
-    run_tests([a_time_with_am_or_pm_is_stored_as_earlier_releases_read_it, doubtful_units_get_a_warning,
+    run_tests([a_time_with_am_or_pm_is_stored_as_earlier_releases_read_it, a_command_refuses_an_unclear_unit,
                a_stopped_node_with_port_0_is_reported_as_stopped])

@@ -63,7 +63,7 @@ test('limits are set beside what is used of them; what cannot be read is said at
   await page.locator('#instance-bytes').fill('1.5 GiB')
   await page.locator('#instance-jobs').fill('')
   await page.locator('#instance-spend').fill('20 nanoFIL')
-  await reads(`${form} .command`, /weir ffs limit \S+ --bytes 1610612736 --jobs 0 --spend 20nanoFIL/)
+  await reads(`${form} .command`, /weir ffs limit \S+ --bytes 1610612736B --jobs 0 --spend 20nanoFIL/)
   await press('Save')
   await says('.answer .more', 'Storage limit: 1.5 GiB · Spending limit: 20 nanoFIL')
   assert.deepEqual(world.tables['ffs-instances'].get(world.of.id).limits, { bytes: 1.5 * 2 ** 30, jobs: 0, spend: '20000000000' })

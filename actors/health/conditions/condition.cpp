@@ -84,6 +84,8 @@ std::span<const condition_kind> condition_kinds() {
       {policy_differs, "policy-differs", warning, "A member's setting differs from the cluster's policy.",
        "Remove the setting from that member's configuration, and restart it. Or store its value for all members with "
        "`weir cluster policy set SETTING VALUE`."},
+      {unit_unclear, "unit-unclear", warning, "A setting's unit is missing or ambiguous.",
+       "Write the unit in the configuration file, and restart the node."},
       {replicas_missing, "replicas-missing", warning, "Some data has too few copies on the members of the cluster.",
        "Start or add members, or free some space. `weir cluster status --state degraded` lists them."},
       {copy_unhealthy, "copy-unhealthy", warning, "A provider's copy has a lasting defect.",

@@ -46,6 +46,7 @@ enum class condition_code : std::uint8_t {
   member_silent,
   member_lagging,
   policy_differs,
+  unit_unclear,
   replicas_missing,
   copy_unhealthy,
   vault_failing,

@@ -6,6 +6,7 @@
 #include <chrono>
 #include <filesystem>
 #include <memory>
+#include <vector>
 
 namespace weir::health {
 
@@ -15,6 +16,7 @@ struct health_options {
   std::string heartbeat_url, alert_url; ///< secrets; empty if there is none
   std::chrono::milliseconds heartbeat_interval{60'000};
   bool notify_desktop = false;
+  std::vector<std::string> unclear_units{}; ///< a message for each such setting of the configuration file
 };
 
 /// The service writes these as the records change. Any thread may read them.

@@ -1,5 +1,7 @@
 #include "actors/model/collections/expiry_rules.hpp"
 
+#include "messages/types/units.hpp"
+
 #include <algorithm>
 #include <chrono>
 
@@ -78,30 +80,15 @@ unix_ms retention_end(const retention_rule& rule, unix_ms written, unix_ms repla
   return end;
 }
 
-std::uint64_t longest_within(const collection_policy& policy) {
-  constexpr std::uint64_t minute = 60, hour = 3600, day = 24 * hour;
-  const auto seconds = policy.keep.within_s;
-  if (policy.max_within_s != 0)
-    return std::max(policy.max_within_s, seconds);
-  // Whole hours were more probably given as such, and a day has too many minutes for a number of months.
-  const bool may_be_months = seconds % minute == 0 && seconds % hour != 0 && seconds < day;
-  return may_be_months ? std::min<std::uint64_t>(seconds / minute * 31 * day, retention_rule::max_within_s) : seconds;
-}
-
-void set_within(collection_policy& policy, std::uint64_t seconds, std::uint64_t longest) {
-  longest = std::max(seconds, std::min<std::uint64_t>(longest, retention_rule::max_within_s));
-  policy.keep.within_s = seconds;
-  policy.max_within_s = 0; // it stays 0 where it can, so that members of an earlier release can read the record
-  if (longest != seconds || longest_within(policy) != seconds)
-    policy.max_within_s = longest;
-}
-
-std::string within_warning(std::uint64_t seconds, std::uint64_t longest) {
-  if (longest <= seconds)
+status check_within_text(std::string_view text) {
+  const auto seconds = parse_seconds(text);
+  const auto with_months = parse_seconds_with_months(text).value_or(retention_rule::max_within_s);
+  if (!seconds || *seconds == with_months)
     return {};
-  const auto days = std::to_string(longest / 86'400);
-  return "In `keep-within`, a bare m can mean minutes or months, so versions are kept for " + days
-         + " days. Restate it as " + std::to_string(seconds / 60) + "min or as " + days + "d.";
+  return fail(errc::invalid_argument,
+              "In `keep-within`, a bare m can mean minutes or months. Write " + std::to_string(*seconds / 60)
+                  + "min or " + std::to_string(with_months / 86'400) + "d.",
+              std::string{text});
 }
 
 std::optional<lifecycle_expiry> expiry_of(const collection_policy& policy, const collection_entry& entry) {

@@ -8,13 +8,8 @@ namespace weir::collections {
 /// When the rule stops keeping a version that was current from `written` until `replaced`, apart from `rule.last`.
 unix_ms retention_end(const retention_rule& rule, unix_ms written, unix_ms replaced);
 
-/// The longest time that the policy's `keep.within_s` can mean. It is longer than that if the rule was given with a
-/// bare "m", or if an earlier release stored a value that looks as if it was.
-std::uint64_t longest_within(const collection_policy& policy);
-/// Sets `keep.within_s`. `longest` is the same text with each bare "m" as months.
-void set_within(collection_policy& policy, std::uint64_t seconds, std::uint64_t longest);
-/// The warning for a duration that has two readings; empty if both are the same.
-std::string within_warning(std::uint64_t seconds, std::uint64_t longest);
+/// errc::invalid_argument for a duration with a bare "m", which other backup programs read as months.
+status check_within_text(std::string_view text);
 
 struct lifecycle_expiry {
   unix_ms time;

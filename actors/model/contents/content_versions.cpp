@@ -8,11 +8,27 @@ namespace {
 
 constexpr std::uint64_t sequence_numbers_per_ms = 1024;
 
+/// The longest time that a rule can mean whose record does not say how it was written.
+std::uint64_t longest_reading(std::uint64_t seconds) {
+  constexpr std::uint64_t minute = 60, hour = 3600, day = 24 * hour;
+  // Whole hours were more probably given as such, and a day has too many minutes for a number of months.
+  const bool may_be_months = seconds % minute == 0 && seconds % hour != 0 && seconds < day;
+  return may_be_months ? std::min<std::uint64_t>(seconds / minute * 31 * day, retention_rule::max_within_s) : seconds;
+}
+
 } // namespace
+
+void set_within(collection_policy& policy, std::uint64_t seconds) {
+  policy.keep.within_s = seconds;
+  policy.max_within_s = longest_reading(seconds) == seconds ? 0 : seconds;
+}
 
 result<collection_policy> policy_of(const records::reader& state, const collection_id& id) {
   WEIR_TRY(auto found, state.find<collection_policy>(id));
-  return found ? std::move(found->value) : collection_policy{id};
+  auto policy = found ? std::move(found->value) : collection_policy{id};
+  const auto seconds = policy.keep.within_s;
+  set_within(policy, policy.max_within_s != 0 ? std::max(policy.max_within_s, seconds) : longest_reading(seconds));
+  return policy;
 }
 
 result<version_totals> totals_of(const records::reader& state, const collection_id& id) {

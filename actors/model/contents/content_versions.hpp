@@ -7,8 +7,11 @@
 
 namespace weir::collections {
 
-/// The defaults if the collection has no policy record.
+/// The defaults if the collection has no policy record. A rule that was stored as "6m", which can mean minutes or
+/// months, comes back as the longer duration. So code that applies `keep.within_s` must read the policy through this.
 result<collection_policy> policy_of(const records::reader& state, const collection_id& id);
+/// Sets `keep.within_s`, so that `policy_of` returns exactly that.
+void set_within(collection_policy& policy, std::uint64_t seconds);
 result<version_totals> totals_of(const records::reader& state, const collection_id& id);
 /// Every old version that has this content, in any collection.
 result<std::vector<entry_version>> versions_of(const records::reader& state, const content_id& id);

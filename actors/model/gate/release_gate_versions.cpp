@@ -85,11 +85,7 @@ std::optional<version_decision> wait_for_time(const expiring_version& version, u
   const auto protection_end = collections::protected_until(version.entry);
   if (const auto due = std::max({version.due, locked_until, protection_end}); now.time < due)
     return version_decision{.retry_at = due};
-  if (now.time < version.latest_due)
-    return version_decision{{.held_because = "The rule's duration can mean minutes or months. Restate it with min, "
-                                             "or in days."},
-                            version.latest_due};
-  const auto rule_end = std::max({version.due, version.latest_due, protection_end});
+  const auto rule_end = std::max(version.due, protection_end);
   if (rule_end.value == 0 && locked_until.value == 0)
     return std::nullopt;
   if (now.awaits_chain())

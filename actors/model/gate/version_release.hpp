@@ -12,7 +12,6 @@ struct expiring_version {
   /// The contents of newer versions that stay. Empty if the path was deleted, or is deleted now.
   std::span<const content_id> newer{};
   unix_ms due{};           ///< when the rule ends it; 0 for a rule that only counts versions
-  unix_ms latest_due{};    ///< the same if a bare "m" in the rule means months
   std::int64_t lead = 0;   ///< of the chain, when the time was recorded that `due` counts from
   bool is_current = false; ///< it only becomes an old version if it is locked, so its lock does not count
 };

@@ -9,9 +9,9 @@
 #include "messages/types/units.hpp"
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
-#include "node/cli/unit_warnings.hpp"
 #include "node/config/default_file.hpp"
 #include "node/config/listeners.hpp"
+#include "node/config/unit_check.hpp"
 #include "node/config/values.hpp"
 #include "node/runtime/cluster/cluster_runtime.hpp"
 #include "node/runtime/new_devnet.hpp"
@@ -57,15 +57,6 @@ std::jthread log_stalls() {
 }
 
 namespace {
-
-/// Lotus reads a bare amount as FIL, which is 10^18 times as much.
-void warn_of_bare_amount(context& c, const std::string& name, const std::string& value) {
-  const auto known = std::ranges::find(settings(), name, &setting::name);
-  const bool is_amount = known != settings().end() ? known->argument == "AMOUNT" : name.ends_with(".max-price");
-  if (const auto amount = token_amount::parse(trim_spaces(value)); is_amount && amount && !amount->zero())
-    c.note("warning: " + name + " has no unit, so it is " + amount->decimal() + " attoFIL (" + amount->fil()
-           + "). Write the unit in the configuration, as in \"" + amount->decimal() + "attoFIL\" or \"0.5FIL\".");
-}
 
 /// The file of --config, or the default file if there is no --data either.
 result<std::optional<std::string>> config_file_of(const parsed& p) {
@@ -122,8 +113,8 @@ result<node_options> options_of(context& c) {
       WEIR_CHECK(apply_setting(o, name, value));
       if (encrypted && !o.archive.encrypt.value_or(false))
         return contradiction;
-      warn_of_bare_amount(c, name, value);
-      warn_of_doubtful_unit(c, name, value);
+      if (const auto unit = check_unit(name, value); !unit && !p.has(name))
+        o.unclear_units.push_back(unit.error().message);
     }
   }
   const auto configured = o.data;

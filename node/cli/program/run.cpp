@@ -8,7 +8,6 @@
 #include "node/cli/help.hpp"
 #include "node/cli/program/aliases.hpp"
 #include "node/cli/program/commands.hpp"
-#include "node/cli/unit_warnings.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -120,7 +119,6 @@ int run_command(std::vector<std::string> words, std::ostream& out, std::ostream&
   context c{*which->which, *std::move(p), out, err};
   if (const auto set = http::configure_outbound(c.given().get("ca-file"), c.given().get("proxy")); !set)
     return c.fail(set.error());
-  warn_of_doubtful_units(c);
   const auto outcome = run_with_names(c);
   return outcome ? *outcome : c.fail(outcome.error());
 }

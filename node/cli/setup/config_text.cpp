@@ -2,6 +2,7 @@
 
 #include "adapters/json/writer.hpp"
 #include "node/config/default_file.hpp"
+#include "node/config/unit_check.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/text_file.hpp"
 
@@ -21,6 +22,7 @@ std::string setting_lines(const setting_list& chosen) {
 } // namespace
 
 status try_setting(std::string_view name, const std::string& value) {
+  WEIR_CHECK(check_unit(name, value));
   node_options scratch;
   return apply_setting(scratch, name, value);
 }

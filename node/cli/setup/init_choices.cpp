@@ -6,7 +6,6 @@
 #include "node/cli/setup/market_price.hpp"
 #include "node/cli/setup/questions.hpp"
 #include "node/cli/setup/vault_choice.hpp"
-#include "node/cli/unit_warnings.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <unistd.h>
@@ -172,8 +171,6 @@ status add_keep_free(context& c, const std::string& network, setting_list& chose
                         return answer == "none" ? status{} : try_setting("keep-free", answer);
                       }};
   WEIR_TRY(const auto answer, answer_to(c, size));
-  if (!c.given().has("keep-free")) // an option has had its warning
-    warn_of_doubtful_unit(c, "keep-free", answer);
   if (answer != "none")
     chosen.emplace_back("keep-free", answer);
   return find_network(network) != nullptr ? add_disk_limits(c, answer, chosen) : status{};

@@ -80,9 +80,8 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
     const auto state = c.newest();
     WEIR_TRY(auto view, collection_ops::view_for(c.who, *state, q.id));
     if (collections::latest_time_of(view.old).value > c.node->world.wall().value + clock_reading::tolerance_ms)
-      view.warning += std::string{view.warning.empty() ? "" : " "}
-                      + "Files were written while the clock was ahead. A read of a time may get the version before "
-                        "such a file.";
+      view.warning = "Files were written while the clock was ahead. A read of a time may get the version before "
+                     "such a file.";
     assessor judge{*state, evidence_for(c)};
     auto runs = make_run_judge(c, *state, judge);
     auto assessed = assess_collection(*state, judge, runs, std::move(view));

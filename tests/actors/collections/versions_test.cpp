@@ -38,16 +38,6 @@ TEST(retention_end, follows_the_calendar) {
   EXPECT_EQ(retention_end({.within_s = 86'400}, written, replaced), noon_of(2028y / 3 / 1));
 }
 
-TEST(longest_within, reads_the_minutes_of_an_earlier_release_as_months) {
-  const auto applied = [](std::uint64_t seconds) { return longest_within({.keep = {.within_s = seconds}}); };
-  EXPECT_EQ(applied(360), 186 * 86'400U);
-  for (const std::uint64_t unambiguous : {0, 90, 3600, 30 * 86'400})
-    EXPECT_EQ(applied(unambiguous), unambiguous);
-  collection_policy restated;
-  set_within(restated, 360, 360);
-  EXPECT_EQ(longest_within(restated), 360U);
-}
-
 /// A collection with versions, which is changed at random and compared with a map for each day.
 struct versioned_collection : testing::Test {
   using files = std::map<std::string, std::string>; ///< the content id of each path
@@ -220,6 +210,25 @@ TEST_F(long_history, the_null_version_is_found_without_a_search) {
     EXPECT_EQ(find_version(state, made.id, "k", "null")->has_value(), exists);
     EXPECT_LT(state.rows, 10U);
   }
+}
+
+TEST_F(versioned_collection, a_stored_rule_that_can_mean_months_keeps_months) {
+  const auto applied = [this](std::uint64_t seconds, std::uint64_t longest) {
+    const collection_policy stored{.collection = made.id, .keep = {.within_s = seconds}, .max_within_s = longest};
+    commit(std::move(transaction_builder{}.put(stored)));
+    return policy_of(*store->snapshot(), made.id)->keep.within_s;
+  };
+  constexpr std::uint64_t day = 86'400;
+  for (const std::uint64_t unambiguous : {0, 90, 3600, 30 * 86'400})
+    EXPECT_EQ(applied(unambiguous, 0), unambiguous);
+  EXPECT_EQ(applied(360, 360), 360U);
+  EXPECT_EQ(applied(3600, 1860 * day), 1860 * day);
+  EXPECT_EQ(applied(360, 0), 186 * day);
+
+  commit(change_policy(*store->snapshot(), local_operator, made, {.keep_last = 1}, false));
+  EXPECT_EQ(store->snapshot()->get<collection_policy>(made.id)->value.keep.within_s, 186 * day);
+  commit(change_policy(*store->snapshot(), local_operator, made, {.keep_within = retention_span{360}}, false));
+  EXPECT_EQ(policy_of(*store->snapshot(), made.id)->keep.within_s, 360U);
 }
 
 TEST_F(versioned_collection, pruning_keeps_the_last_days_and_nothing_else) {

@@ -129,7 +129,7 @@ def a_quota_holds_against_parallel_uploads_and_pins(folder):
         alice.request("DELETE", f"/api/v1/pins/{content['cid']}")
         check(add(b"x"), "a removal frees nothing")
         check(weir(api, "user", "ls")[0]["usedBytes"] == 39_001, weir(api, "user", "ls"))
-        weir(api, "user", "set", "alice", "--quota", "1000")
+        weir(api, "user", "set", "alice", "--quota", "1000B")
         check(not add(b"y"), "a lower quota is not applied")
 
 

@@ -63,7 +63,7 @@ def a_writer_syncs_into_the_owners_collection(folder: pathlib.Path) -> None:
         versions = ann.get(f"/api/v1{route}/versions", path="a.txt", exact=1)["items"]
         same([(v.get("deleteMarker", False), v.get("writer")) for v in versions], [(True, "bob"), (False, "bob"), (False, None)])
         refused(403, bob, "DELETE", f"{route}/versions?path=a.txt&version={versions[-1]['version']}")
-        weir(api, "user", "set", "ann", "--quota", used["ann"] + 1000)
+        weir(api, "user", "set", "ann", "--quota", f"{used['ann'] + 1000}B")
         refused(507, bob, "PUT", f"{route}/data?path=more", data_of("more", 100_000))
         ann.request("PATCH", "/api/v1" + route, {"versions": False})
         refused(403, bob, "PUT", f"{route}/data?overwrite=true&path=sub/b", b"erases the file")

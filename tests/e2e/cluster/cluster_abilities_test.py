@@ -61,7 +61,7 @@ def a_full_leader_hands_over_and_takes_no_lease(folder: pathlib.Path) -> None:
     source = folder / "sources" / "survey"
     write_tree(source, {f"{i}": random.Random(i).randbytes(50_000) for i in range(12)})
     with Cluster(folder, 0, *QUICK, "--reference-root", source.parent, "--ack-replicas", 1, chain=False) as cluster:
-        full = cluster.add("--disk-limit", "1")
+        full = cluster.add("--disk-limit", "1B")
         full.api.upload("filler", {"": b"more than the limit"})
         eventually(lambda: unassigned(full) == ["disk"], "the condition")
         other = cluster.add()

@@ -112,7 +112,7 @@ def a_lost_content_does_not_stop_the_copying_of_its_batch(folder: pathlib.Path) 
 
 
 def a_split_batch_keeps_the_replicas_of_what_is_not_packed(folder: pathlib.Path) -> None:
-    with cluster(folder, 3, *QUICK, "--replication", 2, "--bucket-size", 29_000) as c:
+    with cluster(folder, 3, *QUICK, "--replication", 2, "--bucket-size", "29kB") as c:
         a, b, _ = c.members
         write_tree(folder / "files", FILES)
         weir(b.api, "sync", folder / "files", "files", json_lines=False)

@@ -177,7 +177,7 @@ def check_level_1_refusals(member, content, dataset):
 def check_level_2_retention(member):
     """An old member would prune by minutes."""
     member.api.post("/api/v1/collections", {"name": "kept", "keepWithin": "30d"})
-    refusal = problem_of(lambda: member.api.request("PATCH", "/api/v1/collections/kept", {"keepWithin": "6m"}))
+    refusal = problem_of(lambda: member.api.request("PATCH", "/api/v1/collections/kept", {"keepWithin": "6min"}))
     check("Upgrade all members" in refusal["detail"], f"the refusal is {refusal}")
     for body in (b"first", b"second"):
         member.api.request("PUT", "/api/v1/collections/kept/data?path=a&overwrite=1", body)

@@ -106,7 +106,7 @@ def a_scrub_repairs_pins_contents_and_pieces(folder: pathlib.Path) -> None:
 
 
 def a_slow_scrub_gives_way_to_a_release(folder: pathlib.Path) -> None:
-    with cluster(folder, 2, *QUICK, "--scrub-interval", "1s", "--scrub-rate", "1") as c:
+    with cluster(folder, 2, *QUICK, "--scrub-interval", "1s", "--scrub-rate", "1B/s") as c:
         a, b = c.members
         cid = pin(a, 1)
         b.process.stop()

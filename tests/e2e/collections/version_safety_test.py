@@ -30,33 +30,25 @@ def rm_refuses_a_former_path_and_lists_what_goes(folder: pathlib.Path) -> None:
         same([each for each in files.versions() if not each["deleteMarker"]], [])
 
 
-def a_bare_m_keeps_months_until_it_is_restated(folder: pathlib.Path) -> None:
-    with devnet_node(folder, "--keep-within", "6m") as (node, api, watch):
+def a_bare_m_is_refused_and_means_months_in_a_file(folder: pathlib.Path) -> None:
+    write_tree(folder, {"weir.toml": b'keep-within = "6m"\n'})
+    with devnet_node(folder, "--config", folder / "weir.toml") as (node, api, watch):
         watch.wait_for(lambda event: event["kind"] == "archive.changed")
-        check("bare m" in node.tail(), "the node does not warn of its own setting")
-        weir(api, "collection", "create", "default")
+        eventually(lambda: "unit-unclear" in [each["code"] for each in api.get("/api/v1/conditions")["items"]], "the condition")
         done = run_weir("collection", "create", "flag", "--keep-within", "1h2m", "--api", api.base)
-        check("warning:" in done.stderr, f"the command does not warn: {done}")
-        Files(api, "api", keepWithin="2 m")
-        weir(api, "api", "collections.create", "--name", "generic", "--keep-within", "3m")
-        names = ("default", "flag", "api", "generic")
-        for name in names:
-            for body in (b"old", b"new"):
-                Files(api, name).put("a", body)
+        check(done.returncode == 2 and "62min or 62d" in done.stderr, done)
+        refused(400, api, "POST", "/collections", {"name": "api", "keepWithin": "2 m"})
+        same(weir(api, "collection", "create", "files")[0]["keepWithin"], 186 * DAY_MS // 1000)
+        for body in (b"old", b"new"):
+            Files(api).put("a", body)
         api = restart(node, "30d")
-        for name in names:
-            outcome = prune(Files(api, name))
-            same((outcome["versions"], outcome["held"], "warning" in api.get(f"/api/v1/collections/{name}")), (0, 1, True))
-        files = Files(api, "default")
-        same(files.change(keepLast=1)["keepWithin"], 360)
-        [planned] = weir(api, "collection", "change", "default", "--keep-within", "6min", "--dry-run")
+        files = Files(api)
+        [planned] = weir(api, "collection", "change", "files", "--keep-within", "6min", "--dry-run")
         same((planned["wouldRemove"]["versions"], prune(files)["versions"], files.history("a")), (1, 0, [b"new", b"old"]))
-        check("would remove 1 old version" in weir(api, "collection", "change", "api", "--keep-within", "1d", "--dry-run",
+        check("would remove 1 old version" in weir(api, "collection", "change", "files", "--keep-within", "1d", "--dry-run",
                                                    json_lines=False), "the dry run does not count")
-        check("warning" not in files.change(keepWithin="6min"), "the warning stays")
+        same(files.change(keepWithin="6min")["keepWithin"], 360)
         eventually(lambda: files.history("a") == [b"new"], "the restated rule")
-        api = restart(node, "63d")
-        eventually(lambda: len(Files(api, "api").versions()) == 1, "two months to pass")
 
 
 def a_clock_that_is_ahead_removes_nothing(folder: pathlib.Path) -> None:
@@ -191,7 +183,7 @@ def the_entries_of_a_data_set_go_with_it(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([rm_refuses_a_former_path_and_lists_what_goes, a_bare_m_keeps_months_until_it_is_restated,
+    run_tests([rm_refuses_a_former_path_and_lists_what_goes, a_bare_m_is_refused_and_means_months_in_a_file,
                a_clock_that_is_ahead_removes_nothing, the_chain_releases_what_the_clock_alone_could_not,
                a_clock_that_was_behind_shortens_nothing, a_version_stays_until_its_successor_is_as_safe,
                an_undisturbed_version_outlives_the_busy_ones_after_it, the_entries_of_a_data_set_go_with_it])

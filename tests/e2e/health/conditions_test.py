@@ -520,6 +520,17 @@ def the_link_is_off_for_the_night(rig: Rig) -> Steps:
     rig.monitor.answer = (200, {}, b"OK")
 
 
+@row("unit-unclear", "warning", chain=False)
+def the_configuration_has_values_without_units(rig: Rig) -> Steps:
+    write_tree(rig.folder, {"weir.toml": b"keep-free = 20\nmax-fee = 1\nmin-free = 5\n"})
+    rig.start("--config", rig.folder / "weir.toml", "--min-free", "5B")
+    yield
+    [message] = [each["problem"]["message"] for each in rig.api.get("/api/v1/conditions")["items"] if each["code"] == "unit-unclear"]
+    check("20GiB" in message and "1FIL" in message and "min-free" not in message, message)
+    write_tree(rig.folder, {"weir.toml": b'keep-free = "20B"\n'})
+    rig.restart()
+
+
 @row("seed-unreadable", "serious")
 def a_wrong_bit_in_the_name_of_the_seed(rig: Rig) -> Steps:
     node = rig.start()

@@ -117,7 +117,7 @@ def gateways_are_verified_and_bounded(folder: pathlib.Path) -> None:
                car_path(forged[0]): ipld.car([forged[0][0]], [*forged[:3], (forged[3][0], b"other bytes")]),
                raw_path(forged[3]): b"other bytes", raw_path(large): large[1],
                **{raw_path(block): block[1] for block in shuffled}}
-    with gateway(answers) as (url, asked), swarm_node(folder / "a", "--max-fetch-size", 4000, swarm=False) as a:
+    with gateway(answers) as (url, asked), swarm_node(folder / "a", "--max-fetch-size", "4kB", swarm=False) as a:
         check("swarm" not in a.process.addresses and not (folder / "a/swarm.key").exists(), "the swarm is on by default")
         a("pin", "add", NOWHERE, "--fetch", "--origin", f"/ip4/127.0.0.1/tcp/1/p2p/{unknown_peer_id()}", expect=1)
         a("pin", "add", NOWHERE, "--fetch", "--origin", url.replace("//", "//user:secret@"), expect=1)

@@ -74,7 +74,7 @@ export function fullness(part: number): Fullness {
 /// Options of "weir ffs limit ID", for what is another limit than before.
 export function limitFlags(wished: Quota, before: Quota): Partial<Record<LimitKind, string>> {
   return {
-    ...(wished.bytes !== before.bytes ? { bytes: String(wished.bytes) } : {}),
+    ...(wished.bytes !== before.bytes ? { bytes: `${wished.bytes}B` } : {}),
     ...(wished.jobs !== before.jobs ? { jobs: String(wished.jobs) } : {}),
     ...(wished.spend !== before.spend ? { spend: exactFil(wished.spend).replace(' ', '') } : {}),
   }

@@ -21,7 +21,7 @@ def restart(node: Process, api: Api, **environment: str) -> None:
 @contextlib.contextmanager
 def scaled_node(folder: pathlib.Path, bucket_size: int, *options: object) -> Iterator[tuple[Process, Api]]:
     """As with the defaults, providers take pieces of a bucket's size and of twice that."""
-    sizes = ["--bucket-size", bucket_size, "--max-piece", 2 * bucket_size]
+    sizes = ["--bucket-size", f"{bucket_size}B", "--max-piece", 2 * bucket_size]
     with devnet_node(folder, "--devnet-profile", "real", *map(str, [*sizes, *options])) as (node, api, watch):
         for provider in PROVIDERS:
             weir(api, "devnet", "set", provider, f"min-piece={bucket_size}")

@@ -17,8 +17,8 @@ from support.model.ways import WAYS, Way
 MAX_ITEMS = 6
 STORAGES = (["market"], ["warm"], ["market", "warm"], ["market", "warm"])
 KEEPS_GOING = bool(OLD_RELEASE or os.environ.get("WEIR_MODEL_KEEP_GOING"))
-# The fewest and the most days for which each rule keeps a version. A user who writes `6m` means months.
-RETENTION = {"30d": (30, 30), "200d": (200, 200), "2y": (730, 732), "6m": (6 * 28, 6 * 31)}
+# The fewest and the most days for which each rule keeps a version.
+RETENTION = {"30d": (30, 30), "200d": (200, 200), "2y": (730, 732), "186d": (186, 186)}
 
 
 class NothingToDo(Exception):

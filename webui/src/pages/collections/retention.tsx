@@ -4,7 +4,6 @@ import { send } from '../../api/http'
 import { Confirm } from '../../parts/confirm'
 import { ask } from '../../parts/dialog'
 import { Field, FormDialog, Select, type Fields } from '../../parts/formdialog'
-import { say } from '../../parts/toast'
 import { bytes, plural } from '../../words/amounts'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
@@ -23,9 +22,7 @@ function ruleOf(fields: Fields): Rule {
   return { ...Object.fromEntries(numbers), keepWithin: parseSpan(within, 0) || (within === '0' ? 0 : within) }
 }
 
-/** An ambiguous rule keeps its bare `m`, so that saving the form does not turn it into minutes. */
 function withinText(c: Collection): string {
-  if (c.keepWithinApplied > c.keepWithin) return `${c.keepWithin / 60}m`
   return c.keepWithin ? exactSpan(c.keepWithin).replace(' ', '') : ''
 }
 
@@ -56,8 +53,7 @@ export function askVersionSettings(c: Collection): void {
   const run = async (fields: Fields) => {
     const rule = ruleOf(fields)
     const save = async () => {
-      const { warning } = await send<Collection>('PATCH', `/collections/${c.id}`, { ...rule, versions: fields.versions === 'on' })
-      if (warning) say(warning, true)
+      await send<Collection>('PATCH', `/collections/${c.id}`, { ...rule, versions: fields.versions === 'on' })
     }
     return c.oldVersions > 0 && keepsLess(rule, c) ? () => askToPrune(c, rule, save) : save()
   }
