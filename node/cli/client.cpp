@@ -6,6 +6,7 @@
 #include "adapters/http/url.hpp"
 #include "messages/types/ids.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/node_version.hpp"
 #include "node/support/problem.hpp"
 
 #include <optional>
@@ -70,6 +71,7 @@ struct split_answer {
 struct client::impl {
   http::blocking_client http;
   result<std::string> token = std::string{}; ///< an error fails every request, so that none goes out without it
+  std::optional<std::string> node_version;   ///< once it has been asked for; empty if the node does not tell it
 
   http::client_request request(std::string verb, const std::string& url) const {
     http::client_request r;
@@ -87,14 +89,25 @@ struct client::impl {
     if (!got)
       return explained(got.error(), base);
     if (got->status < 200 || got->status > 299)
-      return problem_of_response(got->status, got->body, base);
+      return refusal(got->status, got->body, base);
     return got->body.empty() ? result<json::value>{json::value{}} : json::parse(got->body);
   }
 
+  error refusal(int status, const std::string& body, const std::string& base) {
+    auto e = problem_of_response(status, body, base);
+    if (!may_be_unknown_request(e))
+      return e;
+    if (!node_version) {
+      const auto got = http.fetch(request("GET", base + "/api/v1/node"));
+      node_version = got ? json::parse(got->body).value_or({})["version"].text : "";
+    }
+    return explain_by_version(std::move(e), *node_version);
+  }
+
   /// No more than that is known where not even the head of an answer came.
-  static weir::status outcome(const split_answer& split, const weir::status& how, const std::string& base) {
+  weir::status outcome(const split_answer& split, const weir::status& how, const std::string& base) {
     if (split.status != 0 && !split.good())
-      return problem_of_response(split.status, split.problem, base);
+      return refusal(split.status, split.problem, base);
     auto out = split.outcome(how);
     return out || split.status != 0 ? out : weir::status{explained(out.error(), base)};
   }
@@ -211,7 +224,7 @@ status client::download(const std::string& path, bytes body, const byte_sink& si
   split_answer split;
   const auto how = impl_->http.stream(std::move(r), {[&](const http::client_head& h) { split.begin(h); },
                                                      [&](bytes_view data) { return split.data(data, sink); }});
-  return impl::outcome(split, how, base_);
+  return impl_->outcome(split, how, base_);
 }
 
 status client::download_from(const std::string& path, std::uint64_t offset, const byte_sink& sink) {
@@ -236,7 +249,7 @@ status client::download_from(const std::string& path, std::uint64_t offset, cons
     if (from != 0 && split.status == 200)
       return fail(errc::protocol, "The server ignored the range, so the download cannot be continued.");
     if (!ranges || done == from || !split.broke_off(how))
-      return impl::outcome(split, how, base_);
+      return impl_->outcome(split, how, base_);
   }
 }
 
@@ -260,7 +273,7 @@ status client::watch(const std::string& path, const event_sink& sink, const std:
       opened();
   };
   auto how = impl_->http.stream(std::move(r), {begin, [&](bytes_view data) { return split.data(data, take); }});
-  return enough ? status{} : impl::outcome(split, how, base_);
+  return enough ? status{} : impl_->outcome(split, how, base_);
 }
 
 status client::each(const std::string& path, query q, const std::function<bool(const json::value&)>& use) {

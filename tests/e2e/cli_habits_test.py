@@ -196,19 +196,42 @@ def ffs_takes_names_and_reports_removals(folder):
         check(team["wallet"] not in run(api, "wallet", "ls")[0], "an instance's address is listed without --all")
         check(team["wallet"] in next(line for line in run(api, "wallet", "ls", "--all")[0].splitlines() if line.endswith("team-a")),
               "--all does not list the instance's address")
-        run(api, "ffs", "rm", team["id"][:13], expect=1)
+        run(api, "ffs", "rm", team["id"][:13], "--yes", expect=1)
         check("would remove the instance 'team-a'" in run(api, "ffs", "rm", "team-a", "--dry-run")[0], "the dry run says nothing")
-        out, err = run(api, "ffs", "rm", "team-a")
+        check("This deletes the instance 'team-a'" in run(api, "ffs", "rm", "team-a", expect=2)[1], "it does not ask")
+        out, err = run(api, "ffs", "rm", "team-a", "--yes")
         check("2 CIDs, 1 token" in out and team["wallet"] in err and "2 active deals" in err, out + err)
         check(not weir(api, "ffs", "ls"), "the instance stays")
         check(f"{team['id']} (deleted)" in run(api, "wallet", "ls", "--all")[0], "the funds of a deleted instance are out of sight")
+
+
+def the_deletion_of_an_owner_asks_at_a_terminal(folder):
+    def answered(answer, *words):
+        keyboard, terminal = os.openpty()
+        with open(keyboard, "r+b", buffering=0) as screen, open(terminal, "r+b", buffering=0) as device:
+            screen.write(answer)
+            code = subprocess.run([WEIR, *words, "--api", api.base], stdin=device, stdout=device, stderr=device, timeout=DEADLINE,
+                                  check=False).returncode
+            device.write(b"<end>")
+            shown = b""
+            while not shown.endswith(b"<end>"):
+                shown += screen.read(4096)
+        check(b"This deletes" in shown and b"Continue?" in shown, shown)
+        return code
+
+    with devnet_node(folder) as (_, api, _):
+        weir(api, "ffs", "create", "team")
+        api.post("/api/v1/users", {"name": "team"})
+        for group in ("ffs", "user"):
+            check(answered(b"\n", group, "rm", "team") != 0 and weir(api, group, "ls"), f"{group} rm did not wait for a yes")
+            check(answered(b"yes\n", group, "rm", "team") == 0 and not weir(api, group, "ls"), f"{group} rm deleted nothing")
 
 
 def a_deleted_instance_without_funds_is_not_listed(folder):
     with devnet_node(folder, "--ffs-first-funds", "0FIL") as (_, api, _):
         address = weir(api, "ffs", "create", "poor")[0]["wallet"]
         check(address in run(api, "wallet", "ls", "--all")[0], "an instance's empty address is not listed")
-        run(api, "ffs", "rm", "poor")
+        run(api, "ffs", "rm", "poor", "--yes")
         check(address not in run(api, "wallet", "ls", "--all")[0], "a deleted instance's empty address is listed")
 
 
@@ -249,5 +272,5 @@ if __name__ == "__main__":
     run_tests([help_fits_one_screen_and_lists_values, a_node_ends_its_start_with_the_dashboard_and_ready,
                names_and_prefixes_select_contents, ls_cat_and_get_take_paths_and_inner_cids, add_excludes_warns_and_takes_profiles,
                exclude_patterns_mean_what_they_mean_to_git, ffs_takes_names_and_reports_removals,
-               a_deleted_instance_without_funds_is_not_listed, every_operation_is_a_command,
+               the_deletion_of_an_owner_asks_at_a_terminal, a_deleted_instance_without_funds_is_not_listed, every_operation_is_a_command,
                a_dry_run_of_gc_counts_and_keeps_the_garbage])

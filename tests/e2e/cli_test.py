@@ -8,13 +8,13 @@ import subprocess
 import threading
 
 from support.harness import DEADLINE, WEIR, check, run_tests, write_tree
-from support.servers.told_node import CID, CONTENT, ID, command, node_that, say
+from support.servers.told_node import CID, CONTENT, ID, RESOLVED, command, node_that, say
 
 
 def an_interrupted_get_leaves_nothing(folder):
     (folder / "film.part").write_text("mine")
     for number in (signal.SIGINT, signal.SIGTERM):
-        with node_that({("GET", "/contents?"): say({"items": [CONTENT], "next": None}),
+        with node_that({("GET", "/resolve"): say(RESOLVED),
                         ("GET", f"/contents/{CID}/files"): say({"name": "a", "type": "file"})}) as node:
             node.rules["GET", f"/contents/{CID}/data"] = node.hang(b"half")
             child = command(node, "get", CID, "-o", folder / "film")
@@ -28,7 +28,7 @@ def an_interrupted_get_leaves_nothing(folder):
 
 def a_killed_get_leaves_the_old_file(folder):
     (folder / "film").write_text("the old one")
-    with node_that({("GET", "/contents?"): say({"items": [CONTENT], "next": None}),
+    with node_that({("GET", "/resolve"): say(RESOLVED),
                     ("GET", f"/contents/{CID}/files"): say({"name": "a", "type": "file"})}) as node:
         node.rules["GET", f"/contents/{CID}/data"] = node.hang(b"half")
         child = command(node, "get", CID, "-o", folder / "film", "--force")
@@ -48,7 +48,7 @@ def files_of_a_folder_come_at_the_same_time(folder):
         request.say(200, request.path.partition("?")[0][-1])
 
     entries = [{"name": name, "type": "file"} for name in names]
-    with node_that({("GET", "/contents?"): say({"items": [CONTENT], "next": None}),
+    with node_that({("GET", "/resolve"): say(RESOLVED),
                     ("GET", f"/contents/{CID}/files"): say({"name": "all", "type": "dir", "entries": entries, "next": None}),
                     ("GET", f"/contents/{CID}/data"): bytes_of}) as node:
         child = command(node, "get", CID, "-o", folder / "out", "--from", "provider")
@@ -61,7 +61,7 @@ def get_takes_permissions_and_times_from_the_list(folder):
     """A request for each file would take as long as the file."""
     file = {"name": "a", "type": "file", "mode": 0o640, "mtime": {"seconds": 1_000_000_000, "nanoseconds": 5}}
     listed = {"name": "all", "type": "dir", "mode": None, "mtime": None, "entries": [file], "next": None}
-    with node_that({("GET", "/contents?"): say({"items": [CONTENT], "next": None}),
+    with node_that({("GET", "/resolve"): say(RESOLVED),
                     ("GET", f"/contents/{CID}/files"): say(listed),
                     ("GET", f"/contents/{CID}/data"): say("bytes")}) as node:
         child = command(node, "get", CID, "-o", folder / "out")
@@ -300,6 +300,25 @@ def records_are_shown_with_dates(folder):
     check(folder.is_dir(), "")
 
 
+def a_node_that_is_too_old_is_named_as_the_cause(_folder):
+    def refusal(version, status, problem):
+        with node_that({("GET", "/node"): say({"version": version}), ("GET", "/resolve"): say(problem, status)}) as node:
+            child = command(node, "cat", "photos")
+            _, said = child.communicate(timeout=DEADLINE)
+        check(child.returncode == 1, f"{child.returncode}: {said}")
+        return said, [path.partition("?")[0] for _, path in node.asked]
+
+    no_route = 404, {"code": "not-found", "detail": "There is no such route.", "value": "/api/v1/resolve"}
+    no_parameter = 400, {"code": "invalid-argument", "detail": "Unknown parameter.", "value": "names"}
+    for answer in (no_route, no_parameter):
+        said, asked = refusal("0.2.0", *answer)
+        check("runs Weir 0.2.0" in said and "Upgrade the node" in said and asked == ["/resolve", "/node"], f"{said} {asked}")
+        said, _ = refusal("10.0.0", *answer)
+        check(answer[1]["detail"] in said and "Upgrade" not in said, said)
+    said, asked = refusal("0.2.0", 404, {"code": "not-found", "detail": "Nothing has this name.", "value": "photos"})
+    check("Upgrade" not in said and asked == ["/resolve"], f"{said} {asked}")
+
+
 def tool(*words):
     ran = subprocess.run([WEIR, *map(str, words)], text=True, capture_output=True, timeout=DEADLINE, check=False)
     return ran.returncode, ran.stdout, ran.stderr
@@ -310,11 +329,10 @@ def what_a_car_leaves_out_is_said(folder):
     (source / ".git").mkdir(parents=True)
     for name in ("seen", ".hidden", ".git/config"):
         (source / name).write_text(name)
-    for way in (["car", "create"], ["offline", "car"]):
-        code, _, said = tool(*way, source, "-o", folder / "out.car", "--force")
-        check(code == 0 and "2 hidden files are left out" in said and "--hidden" in said, f"{way}: {said}")
-        code, _, said = tool(*way, source, "-o", folder / "out.car", "--force", "--hidden")
-        check(code == 0 and "left out" not in said, f"{way}: {said}")
+    code, _, said = tool("car", "create", source, "-o", folder / "out.car", "--force")
+    check(code == 0 and "2 hidden files are left out" in said and "--hidden" in said, said)
+    code, _, said = tool("car", "create", source, "-o", folder / "out.car", "--force", "--hidden")
+    check(code == 0 and "left out" not in said, said)
 
 
 def a_folder_for_aggregates_is_made(folder):
@@ -346,4 +364,4 @@ run_tests([an_interrupted_get_leaves_nothing, a_killed_get_leaves_the_old_file, 
            batches_go_at_the_same_time_and_one_that_is_refused_ends_the_add,
            an_interrupted_add_drops_its_upload, a_bucket_is_the_one_that_is_meant, what_is_only_pinned_is_known,
            sentences_of_events_are_whole, the_log_of_a_quick_job_is_whole, records_are_shown_with_dates, what_a_car_leaves_out_is_said,
-           a_folder_for_aggregates_is_made, completion_goes_on_behind_the_second_word])
+           a_node_that_is_too_old_is_named_as_the_cause, a_folder_for_aggregates_is_made, completion_goes_on_behind_the_second_word])

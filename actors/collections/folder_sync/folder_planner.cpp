@@ -278,8 +278,7 @@ planned_file folder_planner::describe(file_kind kind, const std::string& inside,
   f.size = kind == file_kind::file ? static_cast<std::uint64_t>(about.st_size) : 0;
   f.mtime = mtime_of(about);
   f.place = place_in(options_.source, stack_.empty() ? about : stack_.back().about);
-  if (options_.has_modes)
-    f.mode = about.st_mode & ALLPERMS;
+  f.mode = about.st_mode & ALLPERMS;
   if (!options_.has_attributes)
     return f;
   if (f.size > 0)
@@ -321,7 +320,7 @@ status folder_planner::add(planned_file f) {
   f.stores_busy = options_.stores_busy && options_.has_attributes && (options_.keeps_versions || !known || was_busy);
   f.needs_upload = known && known->is_lost; // another entry with these bytes may share the damage
   WEIR_TRY(const bool is_same, known ? has_same_bytes(f, *known) : false);
-  WEIR_TRY(f.displaces, options_.has_modes && (!is_same || options_.deletes) ? check_displacement(f) : false);
+  WEIR_TRY(f.displaces, !is_same || options_.deletes ? check_displacement(f) : false);
   if (is_same && !f.displaces) {
     plan_.unchanged += f.is_parent ? 0 : 1;
     const bool has_new_metadata = (f.mode && (known->mode != std::uint64_t{*f.mode} || known->mtime != f.mtime))

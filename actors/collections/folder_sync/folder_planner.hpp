@@ -48,7 +48,7 @@ struct plan_options {
   std::string source;
   std::string folder{}; ///< in the collection; empty, or with a slash at its end
   ignore_rules excluded{};
-  bool has_modes = true, has_attributes = true; ///< false for nodes of earlier releases
+  bool has_attributes = true; ///< false for nodes of earlier releases
   bool keeps_versions = false;
   bool links = true, folders = true; ///< whether these get entries
   bool deletes = false, allow_empty = false;

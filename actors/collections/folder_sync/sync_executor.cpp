@@ -105,7 +105,7 @@ void sync_executor::add_to_totals(const sync_plan& plan) {
 
 /// Copies come first, while their sources are unchanged.
 task<nothing> sync_executor::store_planned() {
-  if (options_.reuses_bytes && options_.plan.has_modes)
+  if (options_.reuses_bytes)
     WEIR_CO_CHECK(finder_.find_copies(plan_, options_.plan.keeps_versions));
   if (options_.dry_run)
     co_return nothing{};

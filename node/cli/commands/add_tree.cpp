@@ -49,10 +49,7 @@ public:
     bar_.start("adding", all.bytes);
     // An upload that has lost its room to others starts again, so that it holds none while it waits.
     WEIR_CHECK(room_.run([&]() -> status {
-      auto opened = upload_.open(request.dump());
-      if (!opened && opened.error().code == errc::invalid_argument) // a node of an earlier release does not know `size`
-        opened = upload_.open(body);
-      WEIR_CHECK(opened);
+      WEIR_CHECK(upload_.open(request.dump()));
       done_ = 0;
       return is_preserved(c_.given()) ? send_preserved(c_, bar_, path, upload_.path(), excluded_) : send_all(path);
     }));

@@ -8,7 +8,7 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/await_event.hpp"
 #include "node/cli/commands/operator_credentials.hpp"
-#include "node/cli/commands/resume.hpp"
+#include "node/cli/confirmation.hpp"
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "node/support/folder/folder_parts.hpp"
@@ -40,7 +40,7 @@ result<int> print_members(context& c, const api_request& request) {
   if (all["leader"].is_null())
     c.note("This member knows of no leader, so it accepts no writes.");
   if (all["paymentsPaused"].boolean())
-    c.note("Payments are paused. Run `weir cluster resume` when no other copy of this cluster is running.");
+    c.note("Payments are paused. Run `weir resume` when no other copy of this cluster is running.");
   return 0;
 }
 
@@ -137,14 +137,13 @@ int report_founding(context& c, const cluster::founding_report& report) {
   if (report.lost_until.value != 0)
     c.note("The records were older than the Raft log. The later writes, at least up to revision "
            + std::to_string(report.lost_until.value) + ", are lost.");
-  c.note("Start the node and invite new members. Payments are paused until you run `weir cluster resume`.");
+  c.note("Start the node and invite new members. Payments are paused until you run `weir resume`.");
   return 0;
 }
 
 result<int> recover_member(context& c) {
-  if (!c.given().has("yes"))
-    return fail(errc::usage, "This removes all other members, and loses the writes that only they have. They must "
-                             "never be started again. Pass --yes to confirm it.");
+  WEIR_CHECK(confirm(c, "This removes all other members, and loses the writes that only they have. They must never be "
+                        "started again."));
   WEIR_TRY(const auto folder, open_stopped_member(c.given(), true));
   WEIR_TRY(const auto report, cluster::recover_cluster(folder));
   return report_founding(c, report);
@@ -184,13 +183,12 @@ std::vector<command> membership_commands() {
       api_command("cluster policy set NAME VALUE", "cluster.setPolicy", "budget 10FIL/30d",
                   with_printer(print_policy_change)),
       api_command("cluster policy clear NAME", "cluster.clearPolicy", "providers", with_printer(print_policy_change)),
-      resume_command("cluster resume"),
       api_command("cluster digest", "cluster.digest", "--at 1200", as_line("{digest}  revision {revision}")),
       {"cluster recover-majority",
        "Make a stopped member the only one, after the majority is lost for good.",
        "--data ~/weir --yes",
        recover_member,
-       {data, {"yes", "", "confirm the removal of all other members"}}},
+       {data, yes_option("confirm the removal of all other members")}},
       {"cluster export FILE",
        "Write the shared state of a stopped member to a file.",
        "state.weir --data ~/weir",

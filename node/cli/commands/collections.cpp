@@ -36,7 +36,7 @@ result<int> delete_collection(context& c, const api_request& request) {
   WEIR_TRY(const auto found, c.node().get(request.path));
   if (!c.given().has("dry-run"))
     WEIR_CHECK(request.send(c));
-  const auto files = found[found.has("files") ? "files" : "entries"].u64().value_or(0); // a folder is an entry too
+  const auto files = found["files"].u64().value_or(0);
   return report_removal(c, c.argument(0), "the collection with " + counted(files, "file"), {});
 }
 
@@ -98,7 +98,7 @@ void print_changed_collection(context& c, const json::value& changed) {
 }
 
 result<int> print_collection_list(context& c, const api_request& request) {
-  std::vector<column> columns{{"NAME", "{name}"},       {"FILES", file_count_cell},
+  std::vector<column> columns{{"NAME", "{name}"},       {"FILES", "{files}"},
                               {"SIZE", "{size:size}"},  {"OLD VERSIONS", "{oldVersionsSize:size}"},
                               {"VERDICT", "{verdict}"}, {"ID", "{id}"},
                               {"COMMITTED", "{cid}"}};
@@ -149,7 +149,6 @@ std::vector<command> collection_commands() {
                   as_table({{"USER", "{user}"}, {"ACCESS", "{access}"}, {"SINCE", "{created:time}"}})),
       api_command("collection revoke COLLECTION USER", "collections.revoke", "plans bob",
                   as_line("{1}  has no access any more")),
-      api_command("collection cat COLLECTION PATH", "entries.download", "photos 2026/beach.jpg"),
       api_command("collection mv COLLECTION FROM TO", "entries.move", "photos 2026 archive/2026 --recursive",
                   as_line("entries moved: {entries}")),
       api_command("collection cp COLLECTION FROM TO", "entries.copy", "photos 2026/beach.jpg best/",

@@ -11,9 +11,4 @@ command sync_command();
 /// Prints what the rules of a collection removed, or with --dry-run would remove.
 void print_pruned(context& c, const json::value& outcome);
 
-/// The number of files of a collection. An earlier release counts only its entries, which include folders.
-inline std::string file_count_cell(const json::value& collection) {
-  return collection[collection.has("files") ? "files" : "entries"].string();
-}
-
 } // namespace weir::cli

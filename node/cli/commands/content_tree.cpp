@@ -1,20 +1,12 @@
 #include "node/cli/commands/content_tree.hpp"
 
 #include "adapters/http/url.hpp"
-#include "node/cli/commands/first_block.hpp"
-#include "storage/blocks/memory_blocks.hpp"
-#include "storage/unixfs/tree_reader.hpp"
-
-#include <algorithm>
 
 namespace weir::cli {
 
 namespace {
 
-/// An older node does not name them at all.
-std::optional<unixfs::attributes> attributes_from(const json::value& e) {
-  if (std::ranges::none_of(e.members, [](const auto& m) { return m.first == "mode"; }))
-    return {};
+unixfs::attributes attributes_from(const json::value& e) {
   unixfs::attributes out;
   if (auto mode = e["mode"].u64())
     out.mode = static_cast<std::uint32_t>(*mode & 07777);
@@ -55,21 +47,6 @@ status content_tree::each(client& node, const std::string& path,
 
 std::string content_tree::data_route(const std::string& path) const {
   return base_ + "/data/" + coded(path, true) + query_text({{"from", from_}});
-}
-
-result<unixfs::attributes> content_tree::attributes_of(client& node, const std::string& path,
-                                                       const content_entry& entry) const {
-  if (entry.attr)
-    return *entry.attr;
-  if (auto known = cid::parse(entry.cid); known && known->codec() != codec::dag_pb)
-    return unixfs::attributes{}; // a raw block has none
-  auto block = first_block(node, base_, {{"path", path}, {"from", from_}});
-  if (!block)
-    return unixfs::attributes{}; // whoever gets the whole is told why
-  memory_blocks blocks;
-  WEIR_CHECK(blocks.put(block->id, block->data));
-  WEIR_TRY(auto info, unixfs::tree_reader{blocks}.stat(block->id));
-  return info.attr;
 }
 
 } // namespace weir::cli

@@ -15,8 +15,8 @@ struct content_entry {
   std::string type; ///< dir, file, symlink
   std::string cid;
   std::optional<std::uint64_t> size;
-  std::optional<unixfs::attributes> attr = {}; ///< if the node tells them with its lists
-  bool unixfs = true;                          ///< false: the bytes are those of one IPLD block
+  unixfs::attributes attr = {}; ///< empty unless the upload has kept them
+  bool unixfs = true;           ///< false: the bytes are those of one IPLD block
 };
 
 /// Errors of all: the node's. Each call is a thread's own that has a client of its own.
@@ -31,8 +31,6 @@ public:
   status each(client& node, const std::string& path, const std::function<status(const content_entry&)>& use) const;
   /// The route that has the bytes of a file, or the target of a link.
   std::string data_route(const std::string& path) const;
-  /// Permissions and time, if whoever added it kept them.
-  result<unixfs::attributes> attributes_of(client& node, const std::string& path, const content_entry& entry) const;
 
 private:
   std::string base_, from_;

@@ -2,6 +2,7 @@
 #include "node/cli/commands/credential_output.hpp"
 #include "node/cli/commands/ffs_shared.hpp"
 #include "node/cli/commands/warm.hpp"
+#include "node/cli/confirmation.hpp"
 
 namespace weir::cli {
 
@@ -41,13 +42,13 @@ result<int> rm_instance(context& c, const api_request& request) {
       return true;
     });
   left.push_back(copies_left_text(counts["/deals"], counts["warm"]));
+  const auto removed = fill("the instance '{name}' with {usage.bytes:size} of data, ", instance.value_or({}))
+                       + counted(counts["/cids"], "CID") + ", " + counted(counts["/tokens"], "token") + " and "
+                       + counted(counts["/webhooks"], "webhook");
+  WEIR_CHECK(confirm(c, "This deletes " + (instance ? removed : "the instance") + ".", c.argument(0)));
   if (!c.given().has("dry-run"))
     WEIR_CHECK(request.send(c));
-  return report_removal(c, c.argument(0),
-                        fill("the instance '{name}' with {usage.bytes:size} of data, ", instance.value_or({}))
-                            + counted(counts["/cids"], "CID") + ", " + counted(counts["/tokens"], "token") + " and "
-                            + counted(counts["/webhooks"], "webhook"),
-                        left);
+  return report_removal(c, c.argument(0), removed, left);
 }
 
 } // namespace
@@ -99,7 +100,8 @@ std::vector<command> ffs_commands() {
                   [](context& c, const api_request& r) {
                     return as_fields(c, {r.verb, r.path, {{"usage", "1"}}, {}});
                   }),
-      api_command("ffs rm INSTANCE", "ffs.instances.remove", "team-a --dry-run", rm_instance, {dry_run_option})
+      api_command("ffs rm INSTANCE", "ffs.instances.remove", "team-a --dry-run", rm_instance,
+                  {yes_option("confirm the deletion"), dry_run_option})
           .with_summary("Delete an instance with its tokens and contents. To remove one CID, use `weir ffs remove`."),
       api_command("ffs token new NAME", "ffs.tokens.create", "phone --scopes read", as_new_credential("{token}"),
                   {{"scopes", "LIST", "any of read, store, wallet and admin, separated by commas (default: all)"}})

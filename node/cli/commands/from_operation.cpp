@@ -3,6 +3,7 @@
 #include "node/api/core/routes.hpp"
 #include "node/api/reference/reference.hpp"
 #include "node/cli/commands/api_command.hpp"
+#include "node/cli/confirmation.hpp"
 #include "node/cli/tools/input.hpp"
 
 #include <algorithm>
@@ -189,14 +190,12 @@ std::optional<command> operation_command(const std::string& name) {
   auto confirmed = [output = default_output(*op)](context& c, const api_request& request) -> result<int> {
     if (c.given().has("dry-run"))
       return report_removal(c, request.path, "the data that " + request.verb + " on this path removes", {});
-    if (!c.given().has("yes"))
-      return fail(errc::usage, "This operation removes data. Pass --yes to confirm it.");
+    WEIR_CHECK(confirm(c, "This operation removes data."));
     return output(c, request);
   };
   const bool removes =
       op->verb == "DELETE" || name.ends_with(".offload") || name.ends_with(".gc") || name.ends_with(".replace");
-  auto made = removes ? api_command(usage, name, "", confirmed,
-                                    {{"yes", "", "confirm the removal", false, {}, not_sent}, dry_run_option})
+  auto made = removes ? api_command(usage, name, "", confirmed, {yes_option("confirm the removal"), dry_run_option})
                       : api_command(usage, name, "");
   made.name += " " + name;
   made.example = made.usage();

@@ -230,11 +230,6 @@ status resolve_value(context& c, const std::string& placeholder, std::string& va
 
 } // namespace
 
-result<std::string> look_up_value(context& c, const std::string& placeholder, std::string value) {
-  WEIR_CHECK(resolve_value(c, placeholder, value));
-  return value;
-}
-
 result<int> run_with_names(context& c) {
   auto& given = c.given();
   if (given.has("instance")) // the other lookups depend on it

@@ -6,9 +6,6 @@
 
 namespace weir::cli {
 
-/// Returns `value` with its name or prefix replaced, as for an argument that has this placeholder.
-result<std::string> look_up_value(context& c, const std::string& placeholder, std::string value);
-
 /// Replaces the names and prefixes on the command line, then runs the command.
 result<int> run_with_names(context& c);
 

@@ -10,7 +10,7 @@ result<json::value> read_operator_credentials(context& c, const query& of) {
   const auto listed = c.node().get("/operator-credentials" + query_text(of));
   if (listed)
     return (*listed)["items"];
-  if (listed.error().code == errc::forbidden || listed.error().code == errc::not_found)
+  if (listed.error().code == errc::forbidden)
     return json::array();
   return listed.error();
 }

@@ -5,7 +5,7 @@
 
 namespace weir::cli {
 
-/// The items of GET /operator-credentials. A node of an earlier release, and a caller who is no admin, get none.
+/// The items of GET /operator-credentials. A caller who is no admin gets none.
 result<json::value> read_operator_credentials(context& c, const query& of);
 json::value to_json(const credentials::operator_credentials& all);
 

@@ -35,9 +35,7 @@ result<int> pin_dag(context& c, const api_request& request) {
 
 /// Lists the pins, and then the fetches that have not become pins.
 result<int> list_pins_and_fetches(context& c, const api_request& request) {
-  std::vector<list_source> sources{{request.path, request.parameters}};
-  if (c.node().get("/fetches?limit=1")) // an older node has none
-    sources.push_back({"/fetches", {}});
+  const std::vector<list_source> sources{{request.path, request.parameters}, {"/fetches", {}}};
   auto mode = [](const json::value& item) { return item[item.has("state") ? "state" : "mode"].text; };
   std::set<std::string> pinned; // a later success hides a failure
   auto is_shown = [&pinned, wanted = c.given().get("cid")](const json::value& item) {
@@ -98,7 +96,7 @@ result<int> remove_token(context& c, const api_request& request) {
   return code;
 }
 
-/// A token that expires, and a node of an earlier release, make an ordinary admin token.
+/// A token that expires makes an ordinary admin token.
 result<json::value> create_link_token(context& c, const json::value& session) {
   auto request = json::object({{"name", "dashboard-" + make_uuid().substr(0, 8)}, {"admin", true}});
   const auto without_expiry = request.dump();

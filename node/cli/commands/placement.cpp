@@ -87,13 +87,12 @@ void print_dataset_cost(context& c, const json::value& e, std::uint64_t cars) {
          + ". A larger --min-size lowers that.");
 }
 
-/// Without `is_detailed`, it uses only the parameters that every release knows.
-result<query> stored_subject(context& c, bool is_detailed) {
+result<query> stored_subject(context& c) {
   WEIR_TRY(const auto name, resolve_name(c, c.argument(0), {.whole_name = true, .summary = true}));
   const auto& summary = name.answer["summary"];
-  if (name.kind == "dataset" && name.path.empty() && is_detailed)
+  if (name.kind == "dataset" && name.path.empty())
     return query{{"dataset", name.id}};
-  if (name.kind == "collection" || (name.kind == "dataset" && name.path.empty()))
+  if (name.kind == "collection")
     return size_query(summary["size"], summary["files"].u64().value_or(1));
   if (name.path.empty() && (name.kind == "content" || name.kind == "cid"))
     return query{{"cid", name.cid}};
@@ -104,7 +103,7 @@ result<query> stored_subject(context& c, bool is_detailed) {
 }
 
 /// A path that exists takes precedence over stored data of the same name.
-result<query> estimate_subject(context& c, bool is_detailed, default_car_count& as_dataset) {
+result<query> estimate_subject(context& c, default_car_count& as_dataset) {
   const auto& g = c.given();
   if (g.arguments.size() + (g.has("size") ? 1 : 0) + (g.has("bucket") ? 1 : 0) != 1)
     return fail(errc::usage, "Give exactly one of a path, a name, --size and --bucket.");
@@ -116,34 +115,26 @@ result<query> estimate_subject(context& c, bool is_detailed, default_car_count& 
   }
   std::error_code unreadable;
   if (!std::filesystem::exists(c.argument(0), unreadable))
-    return stored_subject(c, is_detailed);
+    return stored_subject(c);
   file_size_classes classes;
   WEIR_CHECK(walk_tree(c.argument(0), [&classes, &as_dataset](const found_file& f) {
     as_dataset.add(f.size);
     classes.add(f.size);
     return status{};
   }));
-  auto subject = classes.as_query();
-  if (!is_detailed)
-    std::erase_if(subject, [](const auto& parameter) { return parameter.first == "fileSizes"; });
-  return subject;
+  return classes.as_query();
 }
 
 result<int> run_estimate(context& c, const api_request& request) {
-  const auto run = [&](bool is_detailed) -> result<int> {
-    default_car_count as_dataset;
-    WEIR_TRY(auto subject, estimate_subject(c, is_detailed, as_dataset));
-    auto complete = request;
-    complete.parameters.insert(complete.parameters.end(), subject.begin(), subject.end());
-    const auto print = [cars = as_dataset.cars()](context& out, const json::value& e) {
-      print_estimate(out, e);
-      print_dataset_cost(out, e, cars);
-    };
-    return with_printer(print)(c, complete);
+  default_car_count as_dataset;
+  WEIR_TRY(auto subject, estimate_subject(c, as_dataset));
+  auto complete = request;
+  complete.parameters.insert(complete.parameters.end(), subject.begin(), subject.end());
+  const auto print = [cars = as_dataset.cars()](context& out, const json::value& e) {
+    print_estimate(out, e);
+    print_dataset_cost(out, e, cars);
   };
-  auto outcome = run(true);
-  // A cluster refuses the newer parameters until all of its members know them.
-  return !outcome && outcome.error().code == errc::no_quorum ? run(false) : outcome;
+  return with_printer(print)(c, complete);
 }
 
 } // namespace

@@ -4,7 +4,6 @@
 #include "adapters/http/url.hpp"
 #include "messages/types/cid_text.hpp"
 #include "node/cli/commands/mistakes.hpp"
-#include "node/cli/commands/names.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/cli/local_dates.hpp"
 
@@ -14,18 +13,6 @@
 namespace weir::cli {
 
 namespace {
-
-/// The operation's own errors have the name as their value.
-bool lacks_resolve_route(const error& e) {
-  return e.code == errc::not_found && (e.value.empty() || e.value.ends_with("/api/v1/resolve"));
-}
-
-result<resolved_name> resolve_in_client(context& c, const std::string& text, const name_rules& rules) {
-  const std::string bare{strip_ipfs_prefix(text)};
-  WEIR_TRY(const auto found, look_up_value(c, rules.whole_name ? "CONTENT" : "CID[/PATH]", bare));
-  const auto [id, path] = take_apart(found);
-  return resolved_name{"content", id, id, id, path, {}, {}, found == bare};
-}
 
 /// Whether the rules of a collection allow the removal of a version that was current at `time`.
 bool may_have_pruned(const json::value& collection, unix_ms time) {
@@ -87,12 +74,9 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
                          {"parts", flag(rules.parts)},
                          {"names", flag(rules.names)}};
   const auto answer = c.node().get("/resolve" + query_text(parameters));
-  if (auto fewer = rules; !answer && answer.error().value == "names" && std::exchange(fewer.names, false))
-    return resolve_name(c, text, fewer); // the node is of an earlier release
-  if (!answer && answer.error().code == errc::not_found && !lacks_resolve_route(answer.error()) && !rules.quiet)
+  if (!answer && answer.error().code == errc::not_found && !rules.quiet)
     WEIR_CHECK(check_is_no_local_path(c, text));
-  if (!answer)
-    return lacks_resolve_route(answer.error()) ? resolve_in_client(c, text, rules) : answer.error();
+  WEIR_CHECK(answer);
   const auto& a = *answer;
   const auto path = a.has("encodedPath") ? http::percent_decode(a["encodedPath"].text).value_or("") : a["path"].text;
   resolved_name found{a["kind"].text, a["id"].text, a["name"].text, a["cid"].text, path, a["time"].string(), a};

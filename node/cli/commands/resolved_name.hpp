@@ -32,7 +32,6 @@ struct resolved_name {
   std::string label() const;
 };
 
-/// A node of an earlier release lacks the operation. Then only contents and pins are found, and there is no summary.
 result<resolved_name> resolve_name(context& c, const std::string& text, const name_rules& rules = {});
 
 /// Visits the entries of a collection at the name's time: those below its path, or else the file at that path. Without

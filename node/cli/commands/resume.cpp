@@ -39,8 +39,8 @@ result<int> resume_node(context& c, const api_request& request) {
 
 } // namespace
 
-command resume_command(std::string_view usage) {
-  return api_command(usage, "cluster.resume", "--dry-run", resume_node, {dry_run_option});
+command resume_command() {
+  return api_command("resume", "cluster.resume", "--dry-run", resume_node, {dry_run_option});
 }
 
 } // namespace weir::cli

@@ -4,6 +4,6 @@
 namespace weir::cli {
 
 /// Resumes a paused node, and says what the rules of its collections will remove.
-command resume_command(std::string_view usage);
+command resume_command();
 
 } // namespace weir::cli

@@ -19,12 +19,6 @@ std::string as_utf8_text(const std::string& text) {
   return is_utf8(text) ? text : datasets::escape_name(text);
 }
 
-status ignore_earlier_release(const result<json::value>& answer) {
-  if (answer || answer.error().code == errc::not_found || answer.error().code == errc::unsupported)
-    return {};
-  return answer.error();
-}
-
 void add_text_list(json::value& body, const std::string& name, const std::vector<std::string>& texts) {
   auto& listed = member_at(body, name) = json::array();
   for (const auto& text : texts)
@@ -57,12 +51,10 @@ result<std::optional<run_recorder::path_list>> run_recorder::read_mount_points()
   if (route_.empty())
     return paths;
   const query asked{{"host", host_}, {"source", source_}, {"folder", folder_}};
-  const auto found = node_.get(route_ + "/mount-points" + query_text(asked));
-  WEIR_CHECK(ignore_earlier_release(found));
-  takes_mount_points_ = found.ok();
-  if (found && (*found)["known"].boolean()) {
+  WEIR_TRY(const auto found, node_.get(route_ + "/mount-points" + query_text(asked)));
+  if (found["known"].boolean()) {
     paths.emplace();
-    for (const auto& path : (*found)["mountPoints"].items)
+    for (const auto& path : found["mountPoints"].items)
       paths->push_back(path.text);
   }
   return paths;
@@ -75,14 +67,11 @@ status run_recorder::begin(bool deletes, const std::string& attributes, const pa
                             {"deletes", deletes},
                             {"key", key_},
                             {"attributes", attributes}});
-  if (takes_mount_points_)
-    add_text_list(body, "mountPoints", mount_points);
-  const auto run = node_.send("POST", route_ + "/runs", body.dump());
-  if (run)
-    number_ = (*run)["number"].u64().value_or(0);
-  if (number_ != 0)
-    heartbeat_ = std::jthread{send_run_heartbeats, std::cref(node_), route_ + "/runs", body.dump()};
-  return ignore_earlier_release(run);
+  add_text_list(body, "mountPoints", mount_points);
+  WEIR_TRY(const auto run, node_.send("POST", route_ + "/runs", body.dump()));
+  number_ = run["number"].u64().value_or(0);
+  heartbeat_ = std::jthread{send_run_heartbeats, std::cref(node_), route_ + "/runs", body.dump()};
+  return {};
 }
 
 status run_recorder::check_deletion(std::uint64_t deleting, std::uint64_t existing) {
@@ -93,7 +82,8 @@ status run_recorder::check_deletion(std::uint64_t deleting, std::uint64_t existi
                     {"folder", folder_},
                     {"deleting", std::to_string(deleting)},
                     {"existing", std::to_string(existing)}};
-  return ignore_earlier_release(node_.get(route_ + "/check-deletion" + query_text(asked)));
+  WEIR_CHECK(node_.get(route_ + "/check-deletion" + query_text(asked)));
+  return {};
 }
 
 status run_recorder::end(const weir::folder_sync::run_report& report) {
@@ -112,23 +102,18 @@ status run_recorder::end(const weir::folder_sync::run_report& report) {
                             {"failed", outcome.failed},
                             {"failures", listed},
                             {"problem", as_utf8_text(outcome.problem)}});
-  if (takes_mount_points_ && report.mount_points)
+  if (report.mount_points)
     add_text_list(body, "mountPoints", *report.mount_points);
-  std::vector bodies{body.dump()}; // one for each release, which refuses the fields of the later ones
   add_text_list(body, "notes", outcome.notes);
   member_at(body, "busy") = json::scalar(outcome.busy);
   member_at(body, "reachedEnd") = json::scalar(outcome.reached_end);
   member_at(body, "isBackup") = json::scalar(report.is_backup);
   if (report.is_backup) {
-    bodies.push_back(body.dump());
     add_text_list(body, "mountedFolders", report.mounted_folders);
     member_at(body, "deletedExcluded") = json::scalar(report.deleted_excluded);
     member_at(body, "allowsDeletions") = json::scalar(report.allows_deletions);
   }
-  auto ended = node_.send("POST", route_ + "/end-run", body.dump());
-  for (; !ended && ended.error().code == errc::invalid_argument && !bodies.empty(); bodies.pop_back())
-    ended = node_.send("POST", route_ + "/end-run", bodies.back());
-  WEIR_TRY(const auto run, std::move(ended));
+  WEIR_TRY(const auto run, node_.send("POST", route_ + "/end-run", body.dump()));
   for (const auto& note : run["notes"].items)
     if (note.text.starts_with("Deleted "))
       notes_of_node_.push_back(note.text);

@@ -1,5 +1,5 @@
 #pragma once
-// Records a run of `weir sync` on the node. It does nothing if the node, or its cluster, is of an earlier release.
+// Records a run of `weir sync` on the node.
 #include "actors/collections/folder_sync/sync_sink.hpp"
 #include "node/cli/context.hpp"
 
@@ -25,7 +25,6 @@ public:
   /// Does nothing without `begin`.
   status end(const weir::folder_sync::run_report& report);
   status end(const sync_outcome& outcome) { return end(weir::folder_sync::run_report{outcome, {}}); }
-  bool is_recorded() const { return number_ != 0; }
   /// After `end`: what the node has noted about the run.
   const std::vector<std::string>& notes_of_node() const { return notes_of_node_; }
 
@@ -34,7 +33,6 @@ private:
   std::string route_, host_, source_, folder_, key_;
   std::vector<std::string> notes_of_node_;
   std::uint64_t number_ = 0;
-  bool takes_mount_points_ = false;
   std::jthread heartbeat_;
 };
 

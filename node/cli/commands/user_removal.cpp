@@ -3,6 +3,7 @@
 #include "adapters/json/build.hpp"
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/operator_credentials.hpp"
+#include "node/cli/confirmation.hpp"
 
 #include <algorithm>
 
@@ -45,12 +46,12 @@ void name_operator_credentials(context& c, const json::value& all, const std::st
     c.note("Pass --keep NAME for each one that the user has made and that should stay.");
 }
 
-/// A user without admin rights, and a node of an earlier release, list none.
+/// A user without admin rights lists none.
 result<json::value> read_issued_keys(context& c, const std::string& user_path) {
   const auto listed = c.node().get(user_path + "/issued-keys" + query_text(kept_names(c)));
   if (listed)
     return (*listed)["items"];
-  if (listed.error().code == errc::forbidden || listed.error().code == errc::not_found)
+  if (listed.error().code == errc::forbidden)
     return json::array();
   return listed.error();
 }
@@ -92,7 +93,7 @@ result<int> delete_user(context& c, const api_request& request) {
   if (!dry_run && !c.given().has("yes")) {
     name_ended_keys(c, ended, false);
     name_operator_credentials(c, of_operator, name, false);
-    return fail(errc::usage, "This deletes " + removed + ". Pass --yes to confirm it.", name);
+    WEIR_CHECK(confirm(c, "This deletes " + removed + ".", name));
   }
   if (!dry_run) {
     WEIR_TRY(const auto answer, request.send(c));
@@ -142,9 +143,8 @@ command withdrawal_command(const char* usage, const char* summary, const char* f
 } // namespace
 
 command remove_user_command() {
-  return api_command(
-      "user rm NAME", "users.delete", "alice --yes", delete_user,
-      {keep_issued_option(), keep_option(), {"yes", "", "confirm the deletion", false, {}, not_sent}, dry_run_option});
+  return api_command("user rm NAME", "users.delete", "alice --yes", delete_user,
+                     {keep_issued_option(), keep_option(), yes_option("confirm the deletion"), dry_run_option});
 }
 
 command disable_user_command() {

@@ -12,12 +12,12 @@ bool is_usdfc_amount(const std::string& text) {
   return ascii_lower(text).ends_with("usdfc");
 }
 
-/// There is none while no rent runs, or from a cluster with older members.
+/// There is none while no rent runs.
 bool has_forecast(const json::value& account) {
   return account.has("monthlyCost") && account["monthlyCost"].text != "0";
 }
 
-/// An earlier release, and an account whose rent is being ended, have only the date.
+/// An account whose rent is being ended has only the date.
 std::string top_up_cell(context& c, const json::value& account) {
   return account["topUp"].is_object() ? top_up_text(account["topUp"])
                                       : day_column("", "topUpBy", chain_began(c)).cell(account);

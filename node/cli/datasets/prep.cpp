@@ -6,6 +6,7 @@
 #include "node/cli/commands/api_command.hpp"
 #include "node/cli/commands/encryption.hpp"
 #include "node/cli/commands/path_filter.hpp"
+#include "node/cli/confirmation.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/progress.hpp"
 #include "node/cli/tools/output.hpp"
@@ -125,8 +126,8 @@ void note_fuller_cars(context& c, const json::value& set) {
          + std::to_string(((fuller - min_size) * 100 + fuller / 2) / fuller) + " % of the cost, and split more files.");
 }
 
-/// Asks what the request would get, and warns before the node reads the source. Returns the kind of storage. A node of
-/// an earlier release does not say, and the request itself reports an invalid size.
+/// Asks what the request would get, and warns before the node reads the source. Returns the kind of storage. The
+/// request itself reports an invalid size.
 std::string check_deal_size(context& c, const api_request& request) {
   query sizes;
   for (const char* field : {"owner", "storage", "dealSize", "minSize", "maxSize", "pieceSize"})
@@ -181,12 +182,9 @@ result<int> remove(context& c) {
   const auto path = "/datasets/" + coded(c.argument(0));
   WEIR_TRY(const auto set, c.node().get(path));
   const bool only_copy = set["sourceMissing"].boolean() && set["generated"].text != "0";
-  if (only_copy && !c.given().has("yes") && !c.given().has("dry-run"))
-    return fail(
-        errc::usage,
-        "The source is gone or empty, so the data set may have the only copy of its files. Pass --yes to remove "
-        "it anyway.",
-        set["path"].text);
+  if (only_copy)
+    WEIR_CHECK(confirm(c, "The source is gone or empty, so this may remove the only copy of the data set's files.",
+                       set["path"].text));
   if (!c.given().has("dry-run"))
     WEIR_CHECK(c.node().send("DELETE", path));
   std::vector<std::string> left{"any deals, until they end"};
@@ -337,7 +335,7 @@ std::vector<command> preparation_commands() {
            "Remove a data set with its index and its local CARs. The source is not touched.",
            "survey",
            prep::remove,
-           {{"yes", "", "confirm the removal of a data set whose source is gone"}, dry_run_option}},
+           {yes_option("confirm the removal of a data set whose source is gone"), dry_run_option}},
           api_command("prep cars DATASET", "datasets.generations", "survey",
                       as_table({{"INDEX", "{index}"},
                                 {"STATE", "{state}"},

@@ -17,27 +17,16 @@ namespace local_copy_command {
 constexpr std::size_t ids_per_request = 100, parallel_changes = 4;
 constexpr std::uint64_t max_shown_errors = 8;
 
-/// Offloading a collection without a time includes its old versions. The index of a data set stays local, so that
-/// listings need no provider.
+/// The index of a data set stays local, so that listings need no provider.
 result<std::set<std::string>> content_ids(context& c, const resolved_name& name, bool offloads) {
   std::set<std::string> ids;
   const auto take = [&ids](const json::value& item) {
     ids.insert(item["content"].text);
     return true;
   };
-  if (name.kind == "dataset") {
-    WEIR_CHECK(c.node().each(name.route() + "/generations", {}, take));
-    WEIR_TRY(const auto set, c.node().get(name.route()));
-    ids.insert(offloads ? "" : set["indexContent"].text);
-  } else {
-    const bool with_old = offloads && name.time.empty();
-    if (with_old)
-      WEIR_CHECK(c.node().each(name.route() + "/versions", {{"path", name.path}, {"recursive", "1"}}, take));
-    if (with_old && !name.path.empty())
-      WEIR_CHECK(c.node().each(name.route() + "/versions", {{"path", name.path}, {"exact", "1"}}, take));
-    if (ids.empty())
-      WEIR_CHECK(each_collection_entry(c, name, true, take));
-  }
+  WEIR_CHECK(c.node().each(name.route() + "/generations", {}, take));
+  WEIR_TRY(const auto set, c.node().get(name.route()));
+  ids.insert(offloads ? "" : set["indexContent"].text);
   ids.erase("");
   return ids;
 }
@@ -48,33 +37,26 @@ public:
   group_change(context& c, bool offloads) : c_{c}, offloads_{offloads}, dry_run_{c.given().has("dry-run")} {}
 
   result<int> run(const resolved_name& name) {
-    WEIR_TRY(const bool is_done, name.kind == "collection" ? change_together(name) : result<bool>{false});
-    if (!is_done)
-      WEIR_CHECK(change_each(name));
+    WEIR_CHECK(name.kind == "collection" ? change_together(name) : change_each(name));
     report(name);
     return failed_ == 0 ? 0 : 1;
   }
 
 private:
-  /// Returns false if the node or its leader may be of an earlier release, which lacks the operation.
-  result<bool> change_together(const resolved_name& name) {
+  status change_together(const resolved_name& name) {
     std::string after;
     std::uint64_t outdated = 0;
     do {
-      const auto page =
-          c_.node().send("POST", name.route() + (offloads_ ? "/offload" : "/restore"), body_for(name, after));
-      if (!page && after.empty() && (page.error().code == errc::not_found || page.error().code == errc::unsupported))
-        return false;
-      if (!page)
-        return page.error();
-      record_page(*page);
-      outdated += (*page)["outdated"].u64().value_or(0);
-      after = (*page)["next"].text;
+      WEIR_TRY(const auto page,
+               c_.node().send("POST", name.route() + (offloads_ ? "/offload" : "/restore"), body_for(name, after)));
+      record_page(page);
+      outdated += page["outdated"].u64().value_or(0);
+      after = page["next"].text;
     } while (!after.empty());
     if (outdated > 0)
       c_.note("warning: the versions of that time are no longer kept for " + counted(outdated, "path")
               + ", so older ones are used.");
-    return true;
+    return {};
   }
 
   std::string body_for(const resolved_name& name, const std::string& after) const {

@@ -186,7 +186,7 @@ void print_collections(context& c, std::vector<json::value> collections, const s
     return;
   std::vector<column> columns{{"COLLECTION", "{name}"},
                               {"VERDICT", verdict_cell},
-                              {"FILES", file_count_cell},
+                              {"FILES", "{files}"},
                               {"SIZE", "{size:size}"},
                               {"LAST COMPLETE RUN", [&c](const json::value& each) { return last_run_text(c, each); }}};
   if (!of_users.empty())
@@ -226,14 +226,8 @@ result<int> show_node_status(context& c) {
   using namespace node_status;
   const auto status = c.node().get("/status");
   const bool checks = c.given().has("check");
-  if (!status && (checks || status.error().code != errc::not_found)) // an earlier release has only the catalog's
-    return status.error();
+  WEIR_CHECK(status);
   const auto catalog = c.node().get("/catalog");
-  if (!status) {
-    WEIR_TRY(const auto only, catalog);
-    c.json() ? c.object(only) : print_recovery_state(c, only, "");
-    return 0;
-  }
   const auto limit = c.json() ? SIZE_MAX : max_collections;
   std::vector<json::value> collections;
   bool has_more = false;

@@ -28,9 +28,7 @@ status await_change(context& c, const resolved_name& name, const std::string& fr
           "content.active", "content.degraded", "content.failed", "content.problem", "content.lost", "content.changed",
           "content.offloaded", "content.restored", "content.wanted"})
       filter.emplace_back("kind", kind);
-    auto ended = await_event(c.node(), filter, timeout, matters);
-    if (ended || ended.error().code != errc::invalid_argument) // else the node's release lacks one of the kinds
-      return ended;
+    return await_event(c.node(), filter, timeout, matters);
   }
   return await_event(c.node(), {{"from", from}}, timeout, matters);
 }
@@ -125,7 +123,7 @@ private:
       return false;
     const auto answer =
         c_.node().get(target_.route() + "/moment" + query_text({{"path", target_.path}, {"moment", moment_}}));
-    if (answer) // a node of an earlier release has only the verdict
+    if (answer)
       moment_ = (*answer)["moment"].text;
     return answer && (*answer)["safe"].boolean();
   }

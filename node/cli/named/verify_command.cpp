@@ -364,9 +364,8 @@ int report(context& c, const folder_comparison& compared, const backup_excludes&
   return counts.empty() ? 0 : 1;
 }
 
-/// A node of an earlier release has one verdict for a whole data set, and its details lack `storage`.
 result<std::unique_ptr<stored_tree>> open_tree(context& c, const resolved_name& name) {
-  if (name.kind != "dataset" || !c.node().get(name.route()).value_or({}).has("storage"))
+  if (name.kind != "dataset")
     return open_named_tree(c, name);
   return open_dataset_tree(
       {open_node_files(c.node(), name.route(), {}, c.given().get("from"), true), name.name, stored_path_of(name)});
@@ -375,8 +374,6 @@ result<std::unique_ptr<stored_tree>> open_tree(context& c, const resolved_name& 
 result<int> run(context& c) {
   WEIR_TRY(const auto excluded, exclude_rules(c, c.argument(1)));
   WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.summary = true, .parts = true, .names = true}));
-  if (name.answer.is_null())
-    return fail(errc::unsupported, "The node is too old to verify a folder. Upgrade it.");
   if (const auto& safest = name.answer["summary"]["example"].text; name.kind == "content") {
     name.id = safest; // the verdict and the bytes must be those of the same content
     name.is_by_id = true;

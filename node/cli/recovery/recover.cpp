@@ -193,7 +193,7 @@ std::vector<command> recovery_commands() {
         {"chain-rate", "NUMBER", "as for `weir node`"},
         {"private-providers", "", "as for `weir node`"},
         {"wallet-key-file", "FILE", "as for `weir node`"}}},
-      resume_command("resume"),
+      resume_command(),
       store_restore_command(),
   };
 }

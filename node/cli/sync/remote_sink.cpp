@@ -8,26 +8,20 @@ namespace weir::cli::folder_sync {
 
 task<nothing> remote_sink::open(weir::folder_sync::plan_options& options) {
   options.folder = target_.folder;
-  options.has_modes = target_.has_modes;
-  options.links = options.links && target_.has_modes;
   options.keeps_versions = target_.keeps_versions;
   WEIR_CHECK(target_.with_retries([&]() -> status {
     WEIR_TRY(options.mount_points, recorder_.read_mount_points());
     return {};
   }));
-  // Runs and attributes came with the same release, and a cluster records a run only if all its members have that.
-  WEIR_TRY(options.has_attributes, begin_run(options));
+  if (!dry_run_)
+    WEIR_CHECK(begin_run(options));
   return to_result(target_.route.empty() ? status{} : target_.with_retries([this] { return read_listing(); }));
 }
 
-/// Returns whether the node records runs.
-result<bool> remote_sink::begin_run(const weir::folder_sync::plan_options& options) {
-  if (dry_run_)
-    return target_.route.empty() || node_.get(target_.route + "/runs?limit=1").ok();
+status remote_sink::begin_run(const weir::folder_sync::plan_options& options) {
   const auto top = read_top_attributes(options.source);
   const auto mounted = weir::folder_sync::entered_mount_points({options.source, options.limits});
-  WEIR_CHECK(target_.with_retries([&] { return recorder_.begin(options.deletes, top.text, mounted); }));
-  return recorder_.is_recorded();
+  return target_.with_retries([&] { return recorder_.begin(options.deletes, top.text, mounted); });
 }
 
 status remote_sink::read_listing() {

@@ -34,7 +34,7 @@ public:
   const std::vector<std::string>& notes_of_node() const { return recorder_.notes_of_node(); }
 
 private:
-  result<bool> begin_run(const weir::folder_sync::plan_options& options);
+  status begin_run(const weir::folder_sync::plan_options& options);
   status read_listing();
 
   client& node_;

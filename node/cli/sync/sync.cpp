@@ -33,12 +33,10 @@ bool names_other_owner(context& c) {
   return c.given().has("owner") && c.given().get("owner") != owner_of_caller(c.node()).value_or({});
 }
 
-/// Avoids the cost of the collection's verdict, unless the node is of an earlier release and lacks the route.
+/// Avoids the cost of the collection's verdict.
 result<json::value> read_settings(context& c, const std::string& name) {
   WEIR_TRY(const auto id, names_other_owner(c) ? find_collection_id(c, name) : name);
-  const auto route = "/collections/" + coded(id);
-  auto found = c.node().get(route + "/settings");
-  return !found && found.error().code == errc::not_found ? c.node().get(route) : found;
+  return c.node().get("/collections/" + coded(id) + "/settings");
 }
 
 struct destination {
@@ -107,7 +105,6 @@ result<sync_target> prepare_target(context& c) {
   }
   WEIR_TRY(const auto collection, std::move(found));
   target.route = "/collections/" + collection["id"].text;
-  target.has_modes = collection.has("versioning");
   if (const auto& backup = collection["backup"]; backup.is_object() && target.folder.starts_with(backup["folder"].text))
     target.backup = backup;
   if (collection["versioning"].text == "on")
@@ -164,8 +161,7 @@ public:
   void note(remark what, const std::string& inside) override {
     if (what == remark::skipped_link)
       c_.note("skipped " + printable(c_.argument(0) + "/" + inside)
-              + (target_.has_modes ? ": a symbolic link replaces stored data only with --delete or --versions"
-                                   : ": the node is too old to store symbolic links"));
+              + ": a symbolic link replaces stored data only with --delete or --versions");
     if (what != remark::data_folder)
       return;
     const auto prefix = target_.folder + datasets::escape_name(inside) + "/";

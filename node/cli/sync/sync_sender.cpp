@@ -66,7 +66,7 @@ struct planned_batch {
   }
 };
 
-/// A node of an earlier release lacks the route, and a reverse proxy may refuse it.
+/// A reverse proxy may refuse the route or the size.
 bool refuses_batches(const error& e) {
   return e.code == errc::not_found || e.code == errc::too_large || e.code == errc::protocol;
 }

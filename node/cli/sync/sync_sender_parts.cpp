@@ -24,10 +24,8 @@ result<std::string> sync_sender::find_upload(client& node, const planned_file& f
     return id;
   auto body = entry_body(f);
   member_at(body, "size") = json::scalar(estimate_real_size(f.disk_path, f.size));
-  auto made = node.send("POST", route_ + "/uploads", body.dump());
-  if (!made && made.error().code == errc::invalid_argument) // a node of an earlier release does not know `size`
-    made = node.send("POST", route_ + "/uploads", entry_body(f).dump());
-  return made ? result<std::string>{(*made)["id"].text} : made.error();
+  WEIR_TRY(const auto made, node.send("POST", route_ + "/uploads", body.dump()));
+  return made["id"].text;
 }
 
 /// Sends the parts that the upload lacks, and returns the number of all.

@@ -9,9 +9,8 @@ using weir::folder_sync::file_kind;
 using weir::folder_sync::planned_file;
 
 struct sync_target {
-  std::string route;     ///< empty for a collection that does not exist yet
-  std::string folder;    ///< in the collection; empty, or with a slash at its end
-  bool has_modes = true; ///< false for a node of an earlier release, which stores neither modes nor links
+  std::string route;  ///< empty for a collection that does not exist yet
+  std::string folder; ///< in the collection; empty, or with a slash at its end
   bool keeps_versions = false, is_encrypted = false;
   std::chrono::seconds retry_for{};
   json::value backup{}; ///< the source of the backup that mirrors `folder`, if there is one

@@ -1,4 +1,4 @@
-// offline car, commp, aggregate, manifest, verify: data made ready for deals
+// offline manifest, offline verify: data made ready for deals
 // without a node, to travel on disks. The first three are `car create`,
 // `commp` and `piece aggregate` under the names that people look for here.
 #include "adapters/json/writer.hpp"
@@ -276,22 +276,10 @@ result<int> verify_manifest(context& c) {
   return bad == 0 ? 0 : 1;
 }
 
-/// One implementation, another name.
-command also(std::vector<command> group, std::string_view known, const char* name, const char* example) {
-  auto found = std::find_if(group.begin(), group.end(), [&](const command& c) { return c.name == known; });
-  auto c = std::move(*found);
-  c.name = name;
-  c.example = example;
-  return c;
-}
-
 } // namespace
 
 std::vector<command> offline_commands() {
   return {
-      also(car_create_commands(), "car create", "offline car", "weir offline car photos -o cars/ --piece-size 32GiB"),
-      also(car_commands(), "commp", "offline commp", "weir offline commp data.car"),
-      also(piece_commands(), "piece aggregate", "offline aggregate", "weir offline aggregate a.car b.car -o pieces/"),
       {"offline manifest DIR|CAR…|-",
        "Verify CARs and list their roots, piece CIDs and sizes. - reads file names from standard input.",
        "cars/ -o cars/manifest.csv",

@@ -3,7 +3,7 @@
 // retrieval of those that are offloaded. For one thread.
 //
 // A batch never fails. A file that did not arrive completely is left as it was, so the caller reads it with a request
-// of its own, which has the retries and reports the error. That also covers a node that lacks the route.
+// of its own, which has the retries and reports the error.
 #include "node/cli/trees/stored_tree.hpp"
 
 namespace weir::cli {

@@ -53,7 +53,7 @@ public:
 
   result<tree_entry> top(client& node) override {
     WEIR_TRY(const auto found, dag_.at(node, path_));
-    WEIR_TRY(auto entry, convert(node, found, {}));
+    auto entry = convert(found, {});
     entry.name = found.name;
     return entry;
   }
@@ -63,12 +63,11 @@ public:
 private:
   std::string inside(const std::string& path) const { return path.empty() ? path_ : below(path_, path); }
 
-  result<tree_entry> convert(client& node, const content_entry& found, const std::string& path) const {
+  tree_entry convert(const content_entry& found, const std::string& path) const {
     const auto type = found.type == "dir"       ? entry_type::folder
                       : found.type == "symlink" ? entry_type::link
                                                 : entry_type::file;
-    WEIR_TRY(auto attributes, dag_.attributes_of(node, inside(path), found));
-    tree_entry entry{path, type, found.size, attributes, dag_.data_route(inside(path))};
+    tree_entry entry{path, type, found.size, found.attr, dag_.data_route(inside(path))};
     entry.cid = found.cid;
     entry.is_unixfs = found.unixfs;
     entry.batch_name = batch_name_of(id_, inside(path), from_);
@@ -92,7 +91,7 @@ private:
       if (!unixfs::is_safe_name(found.name))
         return fail(errc::invalid_path, "The content has an entry whose name is not a valid file name.",
                     printable(found.name));
-      WEIR_TRY(const auto entry, convert(node, found, below(path, found.name)));
+      const auto entry = convert(found, below(path, found.name));
       WEIR_TRY(const bool enter, visit(entry));
       if (enter && entry.type == entry_type::folder)
         WEIR_CHECK(walk_folder(node, entry.path, depth + 1, visit));
@@ -230,7 +229,7 @@ private:
 
   static status check_file_system_limits(const std::string& path, const json::value& item) {
     if (std::ranges::any_of(split_at(path, '/'), [](const std::string& name) { return name.size() > NAME_MAX; }))
-      return fail(errc::invalid_path, "The name is too long for a file. Use `weir collection cat`.");
+      return fail(errc::invalid_path, "The name is too long for a file. Use `weir api entries.download`.");
     return item["symlink"].boolean() ? check_target_size(item["size"].u64().value_or(0), path) : status{};
   }
 
@@ -267,8 +266,9 @@ private:
   tree_entry& folder_at(const std::string& path) {
     const auto [at, is_new] = entries_.try_emplace(path, listed_entry{{path, entry_type::folder}});
     if (!is_new && at->second.entry.type != entry_type::folder) {
-      unusable_.push_back(unusable_entry(
-          path, fail(errc::invalid_path, "The collection has a folder of the same name. Use `weir collection cat`.")));
+      unusable_.push_back(
+          unusable_entry(path, fail(errc::invalid_path,
+                                    "The collection has a folder of the same name. Use `weir api entries.download`.")));
       at->second = {{path, entry_type::folder}};
     }
     return at->second.entry;
@@ -302,7 +302,7 @@ private:
 };
 
 /// The top of a collection has no entry, so its attributes are those of the newest sync by that time. If that run is no
-/// longer kept, the oldest one serves. Empty if there is none, or the node's release records no runs.
+/// longer kept, the oldest one serves. Empty if there is none.
 result<std::string> top_attributes_of(context& c, const resolved_name& name) {
   const auto time = json::parse(name.time).value_or({}).i64().value_or(INT64_MAX);
   std::string found;
@@ -312,8 +312,7 @@ result<std::string> top_attributes_of(context& c, const resolved_name& name) {
     found = run["attributes"].text;
     return run["started"].i64().value_or(0) > time;
   });
-  if (!listed && listed.error().code != errc::not_found)
-    return listed.error();
+  WEIR_CHECK(listed);
   return found;
 }
 

@@ -110,7 +110,7 @@ def owner_selects_a_collection_only_for_the_operator(folder: pathlib.Path) -> No
             errors_of(api, *words, "--owner", "ann", "--token", bob.token)
             errors_of(api, *words, "--owner", "ann", expect=0)
         same((folder / "out/name").read_bytes(), b"ann")
-        same(weir(api, "collection", "cat", "docs", "name", "--owner", "bob", json_lines=False), "bob")
+        same(weir(api, "cat", "docs/name", "--owner", "bob", json_lines=False), "bob")
         same({each["owner"] for each in weir(api, "ls", "--owner", "bob")}, {"bob"})
         same(weir(api, "ls", "--owner", "ann", "--token", bob.token), [])
         check("ann" not in errors_of(api, "status", "docs", "--token", create(api, "eve").token), "a user learns who has the name")

@@ -154,7 +154,7 @@ def postponed_deals_are_made_when_payments_resume(folder: pathlib.Path) -> None:
         eventually(lambda: cluster.control.post("/devnet/advance", {"epochs": 1})
                    and any("paused" in p["problem"]["message"] for p in member.api.everything("/api/v1/pieces")),
                    "the reason for waiting")
-        weir(member.api, "cluster", "resume")
+        weir(member.api, "resume")
         eventually(lambda: member.api.get("/api/v1/events", **{"from": 0}, kind="message.intended")["items"],
                    "the message that fills the escrow, without another epoch")
 

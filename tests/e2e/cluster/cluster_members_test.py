@@ -128,7 +128,7 @@ def a_survivor_is_recovered_and_exported(folder):
             payment = (f"/api/v1/wallets/{address}/send", {"to": address, "amount": "1FIL"})
             eventually(lambda: member.api.get("/api/v1/node")["chain"]["connected"], "the chain")
             check("paused" in problem_of(lambda: member.api.post(*payment))["detail"], "it pays")
-            weir(member.api, "cluster", "resume")
+            weir(member.api, "resume")
             member.api.post(*payment)
 
         check_pauses_then_pays(survivor.restart())

@@ -70,7 +70,7 @@ def entries_are_listed_moved_and_removed(folder):
         check(weir(api, "collection", "mv", "photos", "a", "z", "--recursive") == [{"entries": 3}], "the move's count")
         weir(api, "collection", "cp", "photos", "z/b/one", "best/")
         weir(api, "collection", "rm", "photos", "z", "--recursive", "--dry-run")
-        check(weir(api, "collection", "cat", "photos", "z/b/one", json_lines=False) == "one", "a dry run removed it")
+        check(weir(api, "cat", "photos/z/b/one", json_lines=False) == "one", "a dry run removed it")
         weir(api, "collection", "rm", "photos", "", "--recursive", expect=1)
         weir(api, "collection", "rm", "photos", "z", "--recursive")
         check(state_of(api, first) != "removed" and c.read("best/one") == b"one", "the copy lost its content")

@@ -103,7 +103,8 @@ def a_file_is_stored_if_it_only_grows(folder: pathlib.Path) -> None:
         with node_that({**EMPTY_COLLECTION, ("GET", f"{ROUTE}/uploads"): say({"items": []}), ("PUT", ROUTE): write_meanwhile,
                         ("POST", f"{ROUTE}/uploads"): say({"id": "u"})}) as node:
             out, said = command(node, "sync", folder / "source", "files", "--json").communicate(timeout=DEADLINE)
-        same((json.loads(out)["files"], json.loads(out)["bytes"] == size, node.asked[-1][0], "grew" in said),
+        verbs = [verb for verb, path in node.asked if "/uploads" in path]
+        same((json.loads(out)["files"], json.loads(out)["bytes"] == size, verbs[-1], "grew" in said),
              (sent, bool(sent), last, bool(sent)))
 
 

@@ -156,7 +156,7 @@ def by_the_command_line(folder):
         check([t["name"] for t in weir(api, "ffs", "token", "ls", *mine)] == ["first", "look"], "ffs token ls")
         weir(api, "ffs", "token", "rm", "look", *mine)
         weir(api, "ffs", "show", "--token", look["token"], expect=1)
-        weir(api, "ffs", "rm", made["id"])
+        weir(api, "ffs", "rm", made["id"], "--yes")
         check(weir(api, "ffs", "ls") == [], "ffs rm")
 
 

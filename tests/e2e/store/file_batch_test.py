@@ -203,7 +203,7 @@ def a_raw_file_of_a_content_must_match_its_cid(folder: pathlib.Path) -> None:
     check(child.returncode == 1 and "corrupt" in said and snapshot(folder / "out") == {"good": b"hello world"}, said)
 
 
-def an_older_node_is_asked_file_by_file(folder: pathlib.Path) -> None:
+def a_refused_batch_is_read_file_by_file(folder: pathlib.Path) -> None:
     _, singles = get_from_mock(folder / "out", 20, None)
     check(len(singles) == 20, f"{len(singles)} single reads")
 
@@ -221,5 +221,5 @@ if __name__ == "__main__":
                offloaded_files_are_verified_and_share_their_retrievals, a_collection_is_requested_in_one_batch,
                the_targets_of_links_come_with_the_batch, a_large_collection_is_written_while_it_is_listed,
                a_batch_that_breaks_off_is_continued_or_completed_file_by_file, a_file_of_a_batch_must_match_its_checksum,
-               a_raw_file_of_a_content_must_match_its_cid, an_older_node_is_asked_file_by_file,
+               a_raw_file_of_a_content_must_match_its_cid, a_refused_batch_is_read_file_by_file,
                existing_files_and_reads_with_a_source_are_not_batched])

@@ -35,16 +35,16 @@ def o1_prepared_data_have_the_pieces_of_the_reference(folder):
     cars.mkdir()
     for i, size in enumerate((100, 30_000, 200_000)):
         write_tree(folder / f"data{i}", test_tree(i, files=3, size=size))
-        weir(None, "offline", "car", folder / f"data{i}", "-o", cars / f"{i}.car")
+        weir(None, "car", "create", folder / f"data{i}", "-o", cars / f"{i}.car")
     listed = weir(None, "offline", "manifest", cars)
     check([e["file"] for e in listed] == ["0.car", "1.car", "2.car"], f"{listed}")
     for entry in listed:
         data = (cars / entry["file"]).read_bytes()
         check((entry["pieceCid"], entry["pieceSize"]) == piece_cid(data), f"{entry} and not {piece_cid(data)}")
         check(entry["carSize"] == len(data), f"{entry}")
-        said = json.loads(piped(data, "offline", "commp", "-", "--json"))
+        said = json.loads(piped(data, "commp", "-", "--json"))
         check(said["pieceCid"] == entry["pieceCid"], f"out of a pipe: {said}")
-    aggregate = weir(None, "offline", "aggregate", *sorted(cars.iterdir()), "-o", folder / "all.piece")[0]
+    aggregate = weir(None, "piece", "aggregate", *sorted(cars.iterdir()), "-o", folder / "all.piece")[0]
     check(aggregate["pieceCid"] == piece_cid((folder / "all.piece").read_bytes())[0], f"{aggregate}")
     check({s["pieceCid"] for s in aggregate["segments"]} == {e["pieceCid"] for e in listed}, f"{aggregate}")
 
@@ -54,7 +54,7 @@ def o1_a_manifest_travels_with_the_cars(folder):
     cars = folder / "cars"
     cars.mkdir()
     write_tree(folder / "data", test_tree(7, files=4, size=60_000))
-    weir(None, "offline", "car", folder / "data", "-o", cars / "data.car")
+    weir(None, "car", "create", folder / "data", "-o", cars / "data.car")
     manifest = cars / "manifest.csv"
     weir(None, "offline", "manifest", cars, "-o", manifest)
     check(weir(None, "offline", "verify", manifest) == [{"file": "data.car", "good": True, "mismatches": []}], "good")

@@ -27,7 +27,7 @@ struct offline : testing::Test {
     make("other", "cars/more/a, \"quoted\".car");
   }
   void make(const std::string& from, const std::string& to) {
-    auto made = typed({"offline", "car", path(from), "-o", path(to)});
+    auto made = typed({"car", "create", path(from), "-o", path(to)});
     EXPECT_EQ(made.status, 0) << made.err;
   }
   std::string path(const std::string& name) const { return (folder / name).string(); }
@@ -207,14 +207,14 @@ TEST_F(offline, a_set_of_pieces_is_whole_together) {
   fs::create_directories(folder / "in");
   for (char c : {'a', 'b', 'c'})
     write(std::string{"in/"} + c, std::string(700'000, c));
-  ASSERT_EQ(typed({"offline", "car", path("in"), "-o", path("set/"), "--piece-size", "1MiB"}).status, 0);
+  ASSERT_EQ(typed({"car", "create", path("in"), "-o", path("set/"), "--piece-size", "1MiB"}).status, 0);
   EXPECT_EQ(typed({"offline", "manifest", path("set"), "-o", path("set.csv")}).status, 0);
 }
 
 TEST_F(offline, the_rest_are_the_commands_that_there_are) {
-  auto commp = typed({"offline", "commp", path("cars/b.car"), "--json"});
+  auto commp = typed({"commp", path("cars/b.car"), "--json"});
   EXPECT_EQ(commp.out, typed({"commp", path("cars/b.car"), "--json"}).out);
-  auto made = typed({"offline", "aggregate", path("cars/b.car"), path("other"), "-o", path("p.piece"), "--json"});
+  auto made = typed({"piece", "aggregate", path("cars/b.car"), path("other"), "-o", path("p.piece"), "--json"});
   ASSERT_EQ(made.status, 0) << made.err;
   write("proofs", typed({"piece", "prove", path("p.piece")}).out);
   EXPECT_EQ(typed({"piece", "verify", path("proofs"), "--piece", (*json::parse(made.out))["pieceCid"].text}).status, 0);

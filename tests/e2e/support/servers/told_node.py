@@ -11,6 +11,10 @@ ID = "00000000-0000-4000-8000-000000000001"
 CID = "bafkreifzjut3te2nhyekklss27nh3k72ysco7y32koao5eei66wof36n5e"
 CONTENT = {"id": ID, "cid": CID, "owner": "ann", "name": "a", "size": 11, "state": "stored", "copies": 6, "local": True,
            "bucket": "b", "deals": [], "pieces": [], "problem": {"code": "none", "message": ""}}
+RESOLVED = {"kind": "content", "id": CID, "cid": CID, "name": "a", "path": ""}
+# What every sync and download of a collection asks about its runs, by the verb and the last segment of the path.
+RUN_ANSWERS = {("GET", "mount-points"): {"known": False}, ("GET", "check-deletion"): {}, ("GET", "runs"): {"items": []},
+               ("POST", "runs"): {"number": 1}, ("POST", "end-run"): {}}
 
 
 class Node:
@@ -32,6 +36,8 @@ class Node:
                 for (verb, start), rule in outer.rules.items():
                     if verb == self.command and path.startswith(start):
                         return rule(self)
+                if (usual := RUN_ANSWERS.get((self.command, path.partition("?")[0].rpartition("/")[2]))) is not None:
+                    return self.say(200, usual)
                 return self.say(404, {"code": "not-found", "detail": "There is no such thing."})
 
             do_GET = do_POST = do_DELETE = do_PUT = answer

@@ -26,7 +26,7 @@ function askDelete(of: Instance): void {
       kept={['On-chain deals. Providers keep their copies until the deals expire.', 'The addresses of the instance and their funds. The node keeps the keys.']}
       name={of.name}
       verb="Delete"
-      command={weir('ffs rm', [of.id])}
+      command={weir('ffs rm', [of.id], { yes: true })}
       run={async () => {
         await send('DELETE', at(of.id))
         go(link('ffs'))
