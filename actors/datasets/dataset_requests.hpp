@@ -96,17 +96,6 @@ struct prune_dataset_request : dataset_request {
   using response = dataset;
 };
 
-struct change_dataset_defaults {
-  static constexpr auto service = service_ids::datasets;
-  using response = nothing;
-  bool fits_deal_size = false;
-
-  void describe(schema::builder& f) {
-    f("fitDealSize", fits_deal_size, "In warm storage, make the default deal size one that the providers take.")
-        .required();
-  }
-};
-
 struct flush_dataset_request : dataset_request {
   static constexpr auto service = service_ids::datasets;
   using response = nothing;

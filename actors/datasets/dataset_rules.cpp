@@ -72,15 +72,6 @@ status change_options(const records::reader& state, const std::string& id,
   return {};
 }
 
-task<nothing> change_defaults(const request_context& c, const change_dataset_defaults& q) {
-  return c.commit([fits = q.fits_deal_size](const records::reader& newest) -> result<transaction_builder> {
-    transaction_builder t;
-    WEIR_CHECK(change_options(
-        newest, dataset_options::node_default, [fits](dataset_options& o) { o.fits_deal_size = fits; }, t));
-    return t;
-  });
-}
-
 task<nothing> flush_dataset(const request_context& c, const flush_dataset_request& q) {
   WEIR_TRY(const auto set, visible_dataset(c.who, *c.newest(), q.id));
   return c.commit(
@@ -99,7 +90,6 @@ dataset_rules::dataset_rules(service_options options, std::shared_ptr<const data
   serve(&dataset_rules::rescan);
   serve(&dataset_rules::move_source);
   serve(&dataset_rules::prune);
-  serve(&change_defaults);
   serve(&dataset_rules::is_source_missing);
   serve(&dataset_rules::repair);
 }

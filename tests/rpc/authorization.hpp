@@ -304,7 +304,6 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/datasets/{id}/move", "o"},
     {"POST /api/v1/datasets/{id}/prune", "o"},
     {"GET /api/v1/dataset-defaults", "o"},
-    {"PUT /api/v1/dataset-defaults", "o"},
     {"POST /api/v1/datasets/{id}/flush", "suo"},
     {"GET /api/v1/datasets/{id}/generations", "ruo"},
     {"GET /api/v1/datasets/{id}/generations/{index}/files", "ruo"},

@@ -12,14 +12,12 @@ namespace weir {
 /// Key: dataset.
 struct dataset_options {
   static constexpr std::uint32_t version = 3;
-  /// The key of the node's defaults, of which only `fits_deal_size` is used. No data set has this id.
-  static constexpr const char* node_default = "/node";
   std::string dataset;
   bool preserve_mode = false, preserve_mtime = false;
   std::uint64_t piece_size = 0;                              ///< smaller pieces are padded to it; 0 for no padding
   encryption_choice encryption = encryption_choice::inherit; ///< decided at creation: only `on` encrypts
   storage_choice storage = storage_choice::inherit;          ///< the default of its replication
-  bool fits_deal_size = false;                               ///< the default deal size is one that the providers take
+  bool fits_deal_size = false;                               ///< unused; it keeps its place in the record
 
   // As for a backup.
   std::vector<std::string> exclude{};

@@ -50,9 +50,7 @@ result<deal_sizes> deal_sizes_for(const records::reader& state, storage_choice s
   if (storage != storage_choice::warm)
     return sizes;
   WEIR_TRY(sizes.max, largest_warm_piece(state));
-  WEIR_TRY(const auto defaults, options_of(state, dataset_options::node_default));
-  if (defaults.fits_deal_size)
-    sizes.standard = sizes.max;
+  sizes.standard = sizes.max;
   return sizes;
 }
 

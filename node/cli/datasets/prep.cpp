@@ -276,12 +276,6 @@ result<int> piece_list(context& c) {
   return 0;
 }
 
-result<int> defaults(context& c, const api_request& request) {
-  if (c.given().has("fit-deal-size"))
-    WEIR_CHECK(request.send(c));
-  return as_fields(c, {"GET", request.path, {}, {}});
-}
-
 } // namespace prep_commands
 
 std::string safe_scan_text(const json::value& set) {
@@ -327,8 +321,7 @@ std::vector<command> preparation_commands() {
                       prep::then_watch("{name}  has the source {path}")),
           api_command("prep prune DATASET", "datasets.prune", "survey --watch",
                       prep::then_watch("{name}  is being pruned"), {watch}),
-          api_command("prep defaults", "datasets.defaults.set", "--fit-deal-size", prep::defaults)
-              .with_summary("Show the kind of storage and the deal size of new data sets, or change that default."),
+          api_command("prep defaults", "datasets.defaults.get", ""),
           api_command("prep flush DATASET", "datasets.flush", "survey",
                       as_line("Any collected changes are being bought.")),
           {"prep remove DATASET",

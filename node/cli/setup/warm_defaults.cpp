@@ -8,7 +8,6 @@ namespace weir::cli {
 
 status set_warm_defaults(client& node, const std::string& rent_budget) {
   constexpr std::uint64_t instances_per_budget = 5;
-  WEIR_CHECK(node.send("PUT", "/dataset-defaults", R"({"fitDealSize":true})"));
   const auto of_node = warm::parse_usdfc(rent_budget);
   const auto amount = of_node ? of_node->divided_by(instances_per_budget).decimal() : "1USDFC";
   const auto body = json::object({{"amount", amount}, {"owner", std::string{warm::new_instance_budget_key}}});

@@ -1,5 +1,5 @@
 #pragma once
-// The defaults of data sets and FFS instances that `weir init` stores in a new node with warm storage.
+// The default budget of FFS instances that `weir init` stores in a new node with warm storage.
 #include "node/cli/client.hpp"
 
 namespace weir::cli {

@@ -156,14 +156,12 @@ struct defaults_request {
 struct defaults_view {
   storage_choice storage = storage_choice::market;
   std::uint64_t deal_size = 0;
-  bool fits_deal_size = false;
   std::string warning{};
 
   void describe(schema::builder& f) {
     f.named("DatasetDefaults");
     f("storage", storage, "The kind of copies that the data set would get.");
     f("dealSize", deal_size);
-    f("fitDealSize", fits_deal_size, "In warm storage, the default deal size is one that the providers take.");
     f("warning", warning, "Why some of its CARs could get no copy.").omit_empty();
   }
 };
@@ -178,8 +176,7 @@ result<defaults_view> defaults(const context& c, const defaults_request& q) {
   WEIR_TRY(const auto sizes, datasets::deal_sizes_for(*state, storage));
   wanted.deal_size = datasets::choose_deal_size(sizes, wanted, q.piece_size);
   WEIR_CHECK(datasets::complete_request(wanted));
-  WEIR_TRY(const auto of_node, datasets::options_of(*state, dataset_options::node_default));
-  return defaults_view{storage, wanted.deal_size, of_node.fits_deal_size, datasets::deal_size_warning(sizes, wanted)};
+  return defaults_view{storage, wanted.deal_size, datasets::deal_size_warning(sizes, wanted)};
 }
 
 operations table() {
@@ -206,8 +203,6 @@ operations table() {
                           "earlier indexes are retired."}),
       define<defaults>("datasets.defaults.get", "GET /dataset-defaults", allow::admin,
                        "Show the kind of storage and the deal size that a new data set would get."),
-      define<datasets::change_dataset_defaults>("datasets.defaults.set", "PUT /dataset-defaults", allow::admin,
-                                                "Change the default deal size of new data sets."),
       define<datasets::flush_dataset_request>(
           "datasets.flush", "POST /datasets/{id}/flush", allow::writer,
           "Send the small changes that a rescan job has collected to providers now."),

@@ -62,9 +62,7 @@ def the_kind_of_storage_is_known_before_any_work(folder: pathlib.Path) -> None:
 
         check("--deal-size 1GiB" in prepare(node, "large", "--deal-size", "32GiB"), "large CARs have no warning")
         check("warning" not in prepare(node, "sealed", "--storage", "market"), "market deals have the warning")
-        node.api.request("PUT", "/api/v1/dataset-defaults", {"fitDealSize": False})  # as on a node of an earlier release
-        check("--deal-size 1GiB" in prepare(node, "earlier"), "the earlier default has no warning")
-        same({node.get(f"/datasets/{name}")["dealSize"] for name in ("large", "sealed", "earlier")}, {32 * 1024 * MIB})
+        same({node.get(f"/datasets/{name}")["dealSize"] for name in ("large", "sealed")}, {32 * 1024 * MIB})
 
 
 def a_public_data_set_is_read_without_its_node(folder: pathlib.Path) -> None:
