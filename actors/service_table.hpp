@@ -201,7 +201,7 @@ WEIR_SERVICE(index_copier,     clustered(), cluster::make_index_copier())
 
 // The catalog
 WEIR_SERVICE(limit_recorder, true, recovery::make_limit_recorder())
-WEIR_SERVICE(settings_recorder, has_stored_settings(options.archive), make_settings_recorder())
+WEIR_SERVICE(settings_recorder, true, make_settings_recorder())
 WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger, options.deals))
 WEIR_SERVICE(held_deletions,   true, recovery::make_held_deletion_service())
 WEIR_SERVICE(runs,             makes_deals(), recovery::make_run_service())

@@ -67,6 +67,7 @@ public:
     if (clustered())
       actors.archive->feature_level = cluster::feature_level_in;
     actors.archive->policy = this->parts.policy;
+    actors.archive->has_safe_defaults = this->options.has_safe_defaults;
     follow_policy();
     const auto present = [clock = actors.clock, wall = this->parts.world.wall] {
       return recovery::journal_moment{{}, clock->now(), wall()};

@@ -59,6 +59,7 @@ struct tree_options {
   version_options versions;
   queue::configured_jobs jobs;
   archive_options archive;
+  bool has_safe_defaults = false; ///< see `archive_context`
   std::uint64_t upload_limit = 0; ///< bytes a second to providers; 0: none
   health::health_options health;
   bool requires_budget = false; ///< see first_budget.hpp

@@ -1,11 +1,13 @@
 #include "actors/collections/collection_service.hpp"
 
+#include "actors/collections/default_versions.hpp"
 #include "actors/collections/path_removal.hpp"
 #include "actors/collections/policy_changes.hpp"
 #include "actors/collections/sync_runs.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/collections/tables.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
+#include "actors/model/encryption/archive_context.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/ipfs/tables.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
@@ -21,6 +23,7 @@ namespace {
 // The keys of the service's items.
 constexpr const char* expiry_key = "expiry";
 constexpr const char* default_key = "default-policy";
+constexpr const char* built_in_key = "built-in-policy";
 constexpr std::string_view orphans_key = "orphans/"; ///< and a collection id, or nothing for all collections
 constexpr std::string_view link_key = "link/";       ///< and CONTENT/OWNER
 constexpr std::string_view unlink_key = "unlink/";   ///< and the id of a data set's content
@@ -81,6 +84,8 @@ collection_service::collection_service(collection_parts given)
 status collection_service::start(const records::reader& state) {
   if (parts.versions.on || !parts.versions.keep.keeps_all())
     mark(default_key);
+  else if (env().archive->has_safe_defaults)
+    mark(built_in_key);
   WEIR_CHECK(state.each<dataset_content>(
       [this, &state](const stored<dataset_content>& found) { mark_if_linked(state, found.value.content); }));
   if (parts.multiparts) {
@@ -120,11 +125,23 @@ void collection_service::watch_upload(const multipart_upload& upload) {
     mark(std::string{orphans_key} + upload.collection.value);
 }
 
+task<nothing> collection_service::store_built_in_policy() {
+  const auto next_step = [this](const records::reader& state) { return store_default_versions(state, parts.versions); };
+  for (;;) {
+    WEIR_CO_TRY(const auto of_node, newest()->find<collection_policy>(collection_policy::node_default));
+    if (of_node)
+      co_return nothing{};
+    WEIR_AWAIT_CHECK(edits.add(local_operator, next_step));
+  }
+}
+
 task<nothing> collection_service::reconcile(const std::string& key) {
   if (key == default_key)
     return edits.add(local_operator, [given = parts.versions](const records::reader& state) {
       return set_default_policy(state, given);
     });
+  if (key == built_in_key)
+    return store_built_in_policy();
   const auto name = key.substr(key.find('/') + 1);
   if (key.starts_with(unlink_key))
     return commit([this, id = content_id{name}](const records::reader& state) {

@@ -39,6 +39,7 @@ private:
   task<nothing> remove_owned(const owner_id& owner) override;
 
   void mark_if_linked(const records::reader& state, const content_id& id);
+  task<nothing> store_built_in_policy();
   task<nothing> expire_uploads();
 };
 

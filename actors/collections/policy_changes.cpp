@@ -148,12 +148,12 @@ status add_default_policy(const records::reader& state, const collection& made, 
 }
 
 result<transaction_builder> set_default_policy(const records::reader& state, const version_options& given) {
-  WEIR_TRY(const auto before, policy_of(state, collection_policy::node_default));
+  WEIR_TRY(const auto before, state.find<collection_policy>(collection_policy::node_default));
   collection_policy after{collection_policy::node_default,
                           given.on.value_or(true) ? versioning_state::on : versioning_state::off, given.keep};
   set_within(after, given.keep.within_s);
   transaction_builder t;
-  if (records::encode(before) != records::encode(after))
+  if (!before || records::encode(before->value) != records::encode(after)) // a stored `off` outranks the default
     t.put(after).say(event_kind::archive_changed, "versions");
   return t;
 }

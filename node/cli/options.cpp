@@ -163,8 +163,7 @@ std::span<const option> common_options() {
   static const std::array options{
       option{"api", "HOST:PORT",
              "address of the node (default: WEIR_API, the saved login, that of `weir init`, or 127.0.0.1:3004)"},
-      option{"token", "TOKEN",
-             "access token (default: WEIR_TOKEN, the saved login, or that of the node of `weir init`)"},
+      option{"token", "TOKEN", "access token (default: WEIR_TOKEN, the saved login, or that of a node that you run)"},
       option{"ca-file", "FILE", "trust the certificate authorities in this PEM file (default: SSL_CERT_FILE)"},
       option{"proxy", "URL|env", "send HTTP through this proxy, or that of https_proxy and http_proxy"},
       option{"json", "", "print one JSON object per line, and errors as JSON"},

@@ -29,10 +29,11 @@ constexpr auto access_table = std::to_array<setting>({
      "no proxy", into_proxy},
     {"ca-file", "FILE", "PEM file with the certificates of further authorities for outgoing HTTPS", "SSL_CERT_FILE",
      [](node_options& o, const std::string& text) { return into_path(o.ca_file, text); }},
-    {"require-token", "", "require a token on loopback too; the commands of the data folder's owner find it", "off",
+    {"require-token", "", "require a token on loopback too; the commands of the data folder's owner find it",
+     "on, and off on a simulated chain",
      [](node_options& o, const std::string& text) { return into_switch(o.require_token, text); }},
     {"estuary-public", "open|token", "whether Estuary's routes for totals, addresses and public CIDs need a token",
-     "open", into_estuary_public},
+     "token, unless the API needs none", into_estuary_public},
 });
 
 } // namespace
@@ -47,8 +48,8 @@ std::vector<setting> with_access_settings(std::span<const setting> others) {
 std::map<std::string, std::string> access_settings_in_force(const node_options& options) {
   return {{"proxy", options.proxy.find('@') == std::string::npos ? options.proxy : "(hidden)"},
           {"ca-file", options.ca_file},
-          {"require-token", options.require_token ? "true" : "false"},
-          {"estuary-public", options.estuary_public ? "open" : "token"}};
+          {"require-token", options.require_token.value_or(!options.is_simulated) ? "true" : "false"},
+          {"estuary-public", options.estuary_public.value_or(!needs_token(options, options.api)) ? "open" : "token"}};
 }
 
 } // namespace weir

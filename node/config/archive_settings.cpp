@@ -1,5 +1,6 @@
 #include "node/config/archive_settings.hpp"
 
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/model/encryption/stored_settings.hpp"
 #include "node/config/values.hpp"
 
@@ -43,6 +44,22 @@ std::map<std::string, std::string> stored_settings_in_force(const node_options& 
   for (const auto& row : stored_settings())
     values.emplace(row.name, row.format(options.archive));
   return values;
+}
+
+status show_stored_settings(const records::reader& state, const archive_context* archive, node_options& options) {
+  WEIR_TRY(const auto stored, effective_archive_settings(state, archive));
+  auto& shown = options.archive;
+  shown.encrypt = stored.encrypt;
+  shown.catalog = stored.catalog;
+  shown.data_reduction = stored.data_reduction;
+  shown.storage = stored.storage;
+  shown.catalog_storage = stored.catalog_storage;
+  shown.warm_wait = stored.warm_wait;
+  shown.catalog_interval = stored.catalog_interval;
+  WEIR_TRY(const auto policy, collections::policy_of(state, collection_policy::node_default));
+  options.versions.on = policy.versioning == versioning_state::on;
+  options.versions.keep = policy.keep;
+  return {};
 }
 
 } // namespace weir

@@ -18,8 +18,8 @@ using cluster::policy_value;
 using cluster::policy_values;
 
 /// The rows of `stored_settings()` have this scope too.
-constexpr std::string_view stored_names = "encrypt no-encrypt versions no-versions keep-last keep-hourly keep-daily "
-                                          "keep-weekly keep-monthly keep-yearly keep-within";
+constexpr std::string_view stored_names =
+    "versions keep-last keep-hourly keep-daily keep-weekly keep-monthly keep-yearly keep-within";
 
 /// Before a name goes here, consider what happens when the leadership moves to a member that lacks the setting.
 constexpr std::string_view member_names =
@@ -89,7 +89,7 @@ constexpr auto rows = std::to_array<policy_setting>({
      [](const node_options& a, const node_options& b) { return a.ffs_first_funds < b.ffs_first_funds; }},
     {"auto-deposit",
      [](const node_options& a, const node_options& b) { return !a.archive.auto_deposit && b.archive.auto_deposit; }},
-    {"require-token", [](const node_options& a, const node_options& b) { return a.require_token && !b.require_token; }},
+    {"require-token", [](const node_options& a, const node_options& b) { return a.require_token > b.require_token; }},
 });
 
 std::vector<std::string> names() {
@@ -100,8 +100,9 @@ std::vector<std::string> names() {
   return all;
 }
 
+/// A policy without `require-token` leaves it to each member, so `true` is the value that it stores.
 const std::string& default_text(const std::string& name) {
-  static const auto defaults = settings_in_force({});
+  static const auto defaults = settings_in_force({.require_token = false});
   return defaults.at(name);
 }
 
@@ -197,7 +198,7 @@ result<node_options> options_in_force(const records::reader& state, node_options
   if (!policy)
     return own;
   const auto configured = own.archive.limits;
-  const bool requires_token = own.require_token;
+  const auto own_token_setting = own.require_token;
   for (const auto& row : policy_settings::rows) {
     if (configured.contains(row.name) && row.name != std::string_view{"require-token"})
       continue;
@@ -206,7 +207,8 @@ result<node_options> options_in_force(const records::reader& state, node_options
     if (found == nullptr && row.name == std::string_view{"budget"}) // its default is no explicit `none`
       own.is_budget_waived = false;
   }
-  own.require_token = own.require_token || requires_token;
+  if (own.require_token != true)
+    own.require_token = own_token_setting;
   own.archive.limits = configured;
   return own;
 }

@@ -18,7 +18,8 @@ result<std::filesystem::path> default_config_file();
 /// $XDG_DATA_HOME/weir, by default in ~/.local/share. errc::usage if the user has no home folder.
 result<std::filesystem::path> default_data_folder();
 
-/// The configuration of the packaged service. Without a default file, commands use it if `weir init --system` wrote it.
+/// The configuration of the packaged service. Without a default file, commands use it if `weir init --system` wrote it,
+/// or if they can reach its running node.
 inline constexpr const char* system_config_file = "/etc/weir.toml";
 
 /// The file in the data folder that has the operator's token.
@@ -28,8 +29,27 @@ std::string read_admin_token(const std::filesystem::path& data);
 
 /// The API address of the node that the default file configures, or the default address if there is no such file.
 result<std::string> default_api_address();
-/// The operator's token for that node, if it requires one and runs at `api`. Otherwise empty, so that the token goes to
-/// no other server.
+/// The data folder that the default file names; empty without one.
+std::string configured_data_folder();
+
+/// Lets this user's commands find the token of a node that no configuration file leads them to, for as long as the
+/// object lives. It is a link in $XDG_STATE_HOME/weir/nodes, from the API's address to the data folder.
+class node_registration {
+public:
+  node_registration(std::string_view api, const std::filesystem::path& data);
+  node_registration(const node_registration&) = delete;
+  node_registration& operator=(const node_registration&) = delete;
+  ~node_registration();
+
+  const status& outcome() const { return outcome_; }
+
+private:
+  std::filesystem::path link_;
+  status outcome_;
+};
+
+/// The operator's token of the node that runs at `api`, if this user can read it: the node of the default file, a
+/// registered one or the packaged service. Otherwise empty, so that a token goes to no other server.
 std::string default_token(std::string_view api);
 
 } // namespace weir

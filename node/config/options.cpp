@@ -20,7 +20,11 @@ bool is_loopback(std::string_view address) {
 }
 
 bool needs_token(const node_options& options, std::string_view address) {
-  return options.require_token || options.tls_in_front || !is_loopback(address);
+  return options.require_token.value_or(!options.is_simulated) || options.tls_in_front || !is_loopback(address);
+}
+
+bool has_safe_defaults(const node_options& options) {
+  return !options.auth_server && (!options.is_simulated || options.is_init_run);
 }
 
 std::string_view to_string(node_role role) {

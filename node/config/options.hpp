@@ -12,8 +12,10 @@
 #include "node/config/hot_layers.hpp"
 #include "node/config/schedulers.hpp"
 
+#include <array>
 #include <cstdint>
 #include <map>
+#include <optional>
 #include <span>
 #include <string>
 #include <string_view>
@@ -42,11 +44,13 @@ struct node_options {
   std::string chain_token_file; ///< file with its token
   std::string wallet_key_file;  ///< file with what seals the keys; empty: a key file in the data folder
   node_role role = node_role::both;
-  bool tls_in_front = false;  ///< a proxy ends TLS before the API and the gateway: outsiders arrive there
-  bool require_token = false; ///< also on loopback
-  bool estuary_public = true; ///< Estuary's routes for totals, addresses and public CIDs need no token
-  std::string ca_file;        ///< PEM file with the authorities that outgoing HTTPS trusts; empty: the system's
-  std::string proxy;          ///< of outgoing HTTP: a URL, which may hold a password, or "env"; empty: none
+  bool tls_in_front = false; ///< a proxy ends TLS before the API and the gateway: outsiders arrive there
+  /// Also on loopback. Without a value, only a simulated chain requires none; see `needs_token`.
+  std::optional<bool> require_token{};
+  /// Estuary's routes for totals, addresses and public CIDs need no token. Without a value, they follow the API.
+  std::optional<bool> estuary_public{};
+  std::string ca_file; ///< PEM file with the authorities that outgoing HTTPS trusts; empty: the system's
+  std::string proxy;   ///< of outgoing HTTP: a URL, which may hold a password, or "env"; empty: none
   std::string log_level = "info";
   std::uint64_t bucket_size = 0;                   ///< threshold of buckets that name none, bytes; 0: the default
   std::uint64_t keep_free = 0;                     ///< bytes of the disk, for which safe data is offloaded; 0: off
@@ -111,7 +115,6 @@ struct node_options {
   std::string port_mapping = "off";               ///< off | auto | upnp | natpmp
 
   cluster::cluster_settings cluster;
-  bool scrubs_alone = false; ///< a single node scrubs too, with the interval and the rate of `cluster`
   version_options versions;
 
   std::string api_url;                     ///< of the API, as clients reach it; empty: unknown
@@ -132,8 +135,10 @@ struct node_options {
 
   bool is_budget_waived = false; ///< `budget` was given as `none`
   bool is_simulated = false;     ///< the folder has recorded its chain as simulated; `runtime::start` sets it
+  bool is_init_run = false;      ///< `weir init` runs the node, to set up its folder
+  bool is_registered = false;    ///< commands find its token through a `node_registration`
 
-  std::vector<std::string> unclear_units; ///< the errors of `check_unit` for the configuration file
+  std::vector<std::string> unclear_units{}; ///< the errors of `check_unit` for the configuration file
 };
 
 struct setting {
@@ -145,6 +150,10 @@ struct setting {
 };
 
 std::span<const setting> settings();
+
+/// The switches that are on by default, or that the node keeps. `no-NAME` turns each off.
+inline constexpr std::array<std::string_view, 5> negatable_settings{"require-token", "encrypt", "catalog", "versions",
+                                                                    "data-reduction"};
 
 /// errc::usage with the nearest name for one that is unknown, errc::invalid_argument for a value.
 status apply_setting(node_options& into, std::string_view name, const std::string& text);
@@ -163,6 +172,10 @@ bool is_loopback(std::string_view address);
 /// Whether a request to the listener at `address` needs a token: who stands behind a proxy
 /// is not who runs the node, though both come from this machine.
 bool needs_token(const node_options& options, std::string_view address);
+
+/// False for a demo, which is a node on a simulated chain that `weir init` did not set up. `weir init` stores the safe
+/// defaults in the records, so they last.
+bool has_safe_defaults(const node_options& options);
 
 /// Everything together: what makes no sense in combination.
 status check_options(const node_options& options);

@@ -12,15 +12,16 @@
 #include "node/config/job_settings.hpp"
 #include "node/config/options.hpp"
 #include "node/config/reachability_settings.hpp"
+#include "node/config/recovered_settings.hpp"
 #include "node/config/routing_settings.hpp"
 #include "node/config/serving_settings.hpp"
 #include "node/config/singularity.hpp"
-#include "node/config/spending_limits.hpp"
 #include "node/config/swarm_settings.hpp"
 #include "node/config/values.hpp"
 #include "node/config/version_settings.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
+#include <algorithm>
 #include <array>
 
 namespace weir {
@@ -54,23 +55,13 @@ status into_budget(node_options& o, text t) {
   return {};
 }
 
-/// One of two opposite switches, such as `encrypt` and `no-encrypt`. False means that it is not given.
-status into_switch_pair(std::optional<bool>& setting, text t, bool meaning) {
-  bool is_given = false;
-  WEIR_CHECK(into_switch(is_given, t));
-  if (is_given)
-    setting = meaning;
-  else if (setting == meaning)
-    setting.reset();
-  return {};
-}
-
 constexpr auto all_settings = std::to_array<setting>({
     {"data", "DIR", "folder for all data of the node, including its keys; required", "",
      [](node_options& o, text t) { return into_path(o.data, t); }},
     {"api", "HOST:PORT", "listen address of the dashboard and HTTP API; port 0 selects a free port", "127.0.0.1:3004",
      [](node_options& o, text t) { return into_address(o.api, t); }},
-    {"api-url", "URL", "URL at which clients reach --api, for the links that commands print", "the address that a command uses",
+    {"api-url", "URL", "URL at which clients reach --api, for the links that commands print",
+     "the address that a command uses",
      [](node_options& o, text t) { return into_http_url(o.api_url, t.substr(0, t.find_last_not_of('/') + 1)); }},
     {"gateway", "HOST:PORT", "listen address of the read-only IPFS gateway", "127.0.0.1:3005",
      [](node_options& o, text t) { return into_address(o.gateway, t); }},
@@ -148,11 +139,8 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into(o.cluster.failure_grace_s, parse_seconds(t)); }},
     {"repair-rate", "NUMBER", "pins and contents that repair and rebalancing may move per second", "100",
      [](node_options& o, text t) { return into_number_between(o.cluster.repair_rate, t, 1, 1'000'000); }},
-    {"scrub-interval", "DURATION", "pause between two verifications of all local copies; 0 turns them off. A single node "
-     "runs them only if this is set, or `weir init` has set it up",
-     "7d", [](node_options& o, text t) {
-       o.scrubs_alone = true;
-       return into(o.cluster.scrub_interval_s, parse_seconds(t)); }},
+    {"scrub-interval", "DURATION", "pause between two verifications of all local copies; 0 turns them off", "7d",
+     [](node_options& o, text t) { return into(o.cluster.scrub_interval_s, parse_seconds(t)); }},
     {"scrub-rate", "RATE", "how fast such a verification reads; 0 is no limit", "32MiB",
      [](node_options& o, text t) { return into(o.cluster.scrub_rate, parse_rate(t)); }},
     {"disk-limit", "SIZE", "size above which the cluster allocates nothing to this member", "the size of the disk",
@@ -216,13 +204,8 @@ constexpr auto all_settings = std::to_array<setting>({
      into_budget},
     {"allow-padding", "", "pay for pieces that are over 90 % padding without `weir piece approve`", "off",
      [](node_options& o, text t) { return into_switch(o.allow_padding, t); }},
-    {"no-encrypt", "", "stop encrypting new pieces by default; the node keeps this setting", "the stored setting",
-     [](node_options& o, text t) { return into_switch_pair(o.archive.encrypt, t, false); }},
-    {"encrypt", "", "encrypt new pieces with a key that derives from the seed; the node keeps this setting",
-     "the stored setting, which is off at first",
-     [](node_options& o, text t) { return into_switch_pair(o.archive.encrypt, t, true); }},
-    {"auto-deposit", "", "deposit the USDFC that arrives in the wallet, while `weir warm budget` limits the node", "off",
-     [](node_options& o, text t) { return into_switch(o.archive.auto_deposit, t); }},
+    {"auto-deposit", "", "deposit the USDFC that arrives in the wallet, while `weir warm budget` limits the node",
+     "off", [](node_options& o, text t) { return into_switch(o.archive.auto_deposit, t); }},
     {"providers", "ID,…", "make deals only with these providers; they need not be in the power table", "any provider",
      [](node_options& o, text t) { return into(o.providers, parse_providers(split_provider_list(t))); }},
     {"exclude-providers", "ID,…", "make no new deals with these providers", "none",
@@ -230,10 +213,8 @@ constexpr auto all_settings = std::to_array<setting>({
     {"devnet-seed", "NUMBER", "random seed of a new devnet", "1",
      [](node_options& o, text t) { return into(o.devnet_seed, parse_number(t)); }},
     {"devnet-profile", "small|real|public",
-     "provider limits of a new devnet: suited to small test data, like the real network, or that with its finality too", "small",
-     [](node_options& o, text t) {
-       return into_choice(o.devnet_profile, t, {"small", "real", "public"});
-     }},
+     "provider limits of a new devnet: suited to small test data, like the real network, or that with its finality too",
+     "small", [](node_options& o, text t) { return into_choice(o.devnet_profile, t, {"small", "real", "public"}); }},
     {"hot-layer", "NAME", "hot layer of the default FFS scheduler, defined in the configuration file",
      "store, the built-in layer", [](node_options& o, text t) { return o.hot_layer = t, status{}; }},
     {"keep-jobs", "NUMBER", "finished FFS jobs kept per CID; 0 keeps all", "100",
@@ -254,11 +235,9 @@ constexpr auto all_settings = std::to_array<setting>({
      [](node_options& o, text t) { return into_switch(o.private_providers, t); }},
     {"journal", "DURATION", "how long events and past revisions are kept; 0d keeps all", "0d",
      [](node_options& o, text t) { return into(o.journal_epochs, parse_duration(t)); }},
-    {"no-versions", "", "new collections keep no versions; the node keeps this setting", "the stored setting",
-     [](node_options& o, text t) { return into_switch_pair(o.versions.on, t, false); }},
     {"versions", "", "new collections keep versions, by the --keep options below; the node keeps this setting",
-     "the stored setting, which is off at first",
-     [](node_options& o, text t) { return into_switch_pair(o.versions.on, t, true); }},
+     "the stored setting, which is --keep-within 30d --keep-monthly 12 --keep-yearly 10 at first, and off in a demo",
+     [](node_options& o, text t) { return into_switch(o.versions.on, t); }},
     {"keep-last", "N", "new collections keep the newest N versions of each path", "",
      [](node_options& o, text t) { return into_keep_count(o.versions.keep.last, t); }},
     {"keep-hourly", "N", "new collections keep the state at the end of the last N hours", "",
@@ -288,7 +267,13 @@ std::string setting_help(const setting& s) {
 }
 
 status apply_setting(node_options& into, std::string_view name, const std::string& value) {
-  note_spending_limit(into, name, value);
+  if (name.starts_with("no-") && std::ranges::count(negatable_settings, name.substr(3)) > 0) {
+    bool is_given = false;
+    if (const auto read = into_switch(is_given, value); !read)
+      return fail(read.error().code, std::string{name} + ": " + read.error().message, value);
+    return is_given ? apply_setting(into, name.substr(3), "false") : status{};
+  }
+  note_recovered_setting(into, name, value);
   std::vector<std::string_view> names;
   if (is_singularity_setting(name))
     return apply_singularity_setting(into, name, value);
@@ -374,8 +359,6 @@ std::map<std::string, std::string> settings_in_force(const node_options& o) {
       {"chain-rate", std::to_string(o.chain_rate)},
       {"budget", o.budget_period == 0 ? "none" : o.budget.fil() + "/" + std::to_string(o.budget_period) + "epochs"},
       {"allow-padding", flag(o.allow_padding)},
-      {"encrypt", flag(o.archive.encrypt.value_or(false))},
-      {"no-encrypt", flag(!o.archive.encrypt.value_or(true))},
       {"providers", provider_list_text(o.providers)},
       {"exclude-providers", provider_list_text(o.exclude_providers)},
       {"devnet-seed", std::to_string(o.devnet_seed)},

@@ -29,8 +29,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.pieces.follow_asks = (o.devnet || !o.chain.empty()) && network != "weir-devnet";
   t.pieces.approve_padding = t.pieces.follow_asks && !o.allow_padding;
   t.ffs.schedulers = schedulers_of(o.schedulers, o.hot_layer);
-  if (o.scrubs_alone)
-    t.scrubs = {o.cluster.scrub_interval_s, o.cluster.scrub_rate};
+  t.scrubs = {o.cluster.scrub_interval_s, o.cluster.scrub_rate};
   t.keep_free = o.keep_free;
   t.min_free = o.min_free;
   t.offload_early = o.offload_early;
@@ -38,6 +37,7 @@ tree_options tree_settings(const node_options& o, std::string_view network) {
   t.versions = o.versions;
   t.ffs.history = o.history;
   t.archive = o.archive;
+  t.has_safe_defaults = has_safe_defaults(o);
   t.ffs.share_address = o.ffs_share_address;
   t.ffs.first_funds = o.ffs_first_funds;
   t.jobs = std::make_shared<const std::vector<queue::queue_job>>(jobs_of(o.jobs).value_or({}));

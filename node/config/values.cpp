@@ -20,6 +20,13 @@ status into_switch(bool& flag, const std::string& t) {
   return {};
 }
 
+status into_switch(std::optional<bool>& flag, const std::string& t) {
+  bool is_on = false;
+  WEIR_CHECK(into_switch(is_on, t));
+  flag = is_on;
+  return {};
+}
+
 status into_address(std::string& where, const std::string& t) {
   auto colon = t.rfind(':');
   if (colon == t.npos || colon == 0)

@@ -20,6 +20,7 @@ status into(Value& place, result<Value> parsed) {
 }
 
 status into_switch(bool& flag, const std::string& text);
+status into_switch(std::optional<bool>& flag, const std::string& text);
 status into_choice(std::string& value, const std::string& text, std::initializer_list<std::string_view> choices);
 /// HOST:PORT.
 status into_address(std::string& where, const std::string& text);

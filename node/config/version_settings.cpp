@@ -28,7 +28,6 @@ std::map<std::string, std::string> version_settings_in_force(const node_options&
   const auto& on = options.versions.on;
   const auto& keep = options.versions.keep;
   return {{"versions", on.value_or(false) ? "true" : "false"},
-          {"no-versions", on.value_or(true) ? "false" : "true"},
           {"keep-last", std::to_string(keep.last)},
           {"keep-hourly", std::to_string(keep.hourly)},
           {"keep-daily", std::to_string(keep.daily)},

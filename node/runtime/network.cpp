@@ -22,9 +22,8 @@ namespace weir {
 
 namespace {
 
-constexpr std::string_view devnet_networks = "weir-devnet"; // their names begin so
-constexpr std::uint64_t least_balance = 10;                 // FIL
-constexpr std::uint64_t devnet_gift = 1000;                 // FIL
+constexpr std::uint64_t least_balance = 10; // FIL
+constexpr std::uint64_t devnet_gift = 1000; // FIL
 constexpr std::chrono::seconds balance_time{20};
 constexpr std::chrono::seconds chain_end{10};
 constexpr std::chrono::seconds devnet_answer{5}, devnet_propose{10};
@@ -33,7 +32,7 @@ constexpr std::chrono::seconds devnet_answer{5}, devnet_propose{10};
 enum class chain_kind : std::uint8_t { unknown, real, devnet };
 
 chain_kind kind_of_chain(std::string_view name) {
-  return name.starts_with(devnet_networks) ? chain_kind::devnet : chain_kind::real;
+  return is_simulated_network(name) ? chain_kind::devnet : chain_kind::real;
 }
 
 token_amount whole_fil(std::uint64_t n) {
@@ -41,6 +40,10 @@ token_amount whole_fil(std::uint64_t n) {
 }
 
 } // namespace
+
+bool is_simulated_network(std::string_view name) {
+  return name.starts_with("weir-devnet");
+}
 
 struct network::parts {
   explicit parts(caf::actor_system& s) : system{s} {}

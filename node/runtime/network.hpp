@@ -16,6 +16,9 @@
 
 namespace weir {
 
+/// Whether a chain that gives itself this name is a devnet.
+bool is_simulated_network(std::string_view name);
+
 class network {
 public:
   /// `data` is the node's folder. With neither devnet nor chain it has no chain: it does not `exist`.

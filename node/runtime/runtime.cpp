@@ -1,16 +1,18 @@
 #include "node/runtime/runtime.hpp"
 
+#include "actors/collections/default_versions.hpp"
 #include "actors/health/requests.hpp"
 #include "actors/model/datasets/piece_urls.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/records/record_store.hpp"
+#include "actors/store/encryption/settings_recorder.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/service/blocking_pool.hpp"
 #include "adapters/webhooks/signal_sender.hpp"
 #include "messages/support/log.hpp"
 #include "node/config/cluster_policy.hpp"
 #include "node/config/default_file.hpp"
-#include "node/config/spending_limits.hpp"
+#include "node/config/recovered_settings.hpp"
 #include "node/config/tree_settings.hpp"
 #include "node/operations/ipfs/ipfs_services.hpp"
 #include "node/runtime/dataset_backends.hpp"
@@ -42,6 +44,7 @@ namespace {
 
 constexpr std::chrono::milliseconds domain_end{1'000};
 constexpr std::chrono::milliseconds store_end{500};
+constexpr std::chrono::seconds defaults_timeout{20};
 
 result<service_response> ask_health(caf::actor_system& system, const tree& domain, std::chrono::milliseconds timeout,
                                     std::any request) {
@@ -79,20 +82,19 @@ status runtime::join(node_options options) {
 result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   WEIR_TRY(auto out, open(std::move(options)));
   auto& i = *out->impl_;
-  i.options.is_simulated = i.options.devnet || i.folder.network().starts_with("weir-devnet")
-                           || (i.folder.network().empty() && !i.options.private_providers);
-  for (const auto step : {&impl::prepare_membership, &impl::open_storage, &impl::start_ipfs})
+  for (const auto step : {&impl::prepare_membership, &impl::open_storage, &impl::open_network, &impl::start_ipfs})
     if (const auto done = (i.*step)(); !done)
       return with_file_remedy(i.folder.root(), done.error());
   WEIR_CHECK(i.start_records());
   filecoin::wipe_memory(i.wallet_passphrase.words.data(), i.wallet_passphrase.words.size());
-  WEIR_CHECK(apply_inherited_limits(*i.records->snapshot(), i.options));
+  WEIR_CHECK(apply_recovered_settings(*i.records->snapshot(), i.options));
   WEIR_CHECK(i.prepare_policy());
+  if (const auto stored = i.store_defaults(); !stored) // they apply meanwhile, and the services try again
+    spdlog::warn("cannot store the default settings yet: {}", to_string(stored.error()));
   WEIR_CHECK(i.bind());
   i.doors->services().ipfs = i.ipfs;
   i.doors->services().blocks = i.ipfs->blocks;
   i.doors->services().cluster = i.member ? i.member->context() : nullptr;
-  WEIR_CHECK(i.open_network());
   WEIR_TRY(i.routing,
            routing_runtime::start(*i.system, i.options, i.folder.root(), i.records, *i.ipfs, i.net->control_url()));
   i.doors->services().routing = i.routing->services;
@@ -105,8 +107,9 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
     i.member->wait_for_leader_actors();
   WEIR_CHECK(check_handlers(*i.domain.directory));
   WEIR_CHECK(i.await_health());
-  if (!i.member || i.member->context()->caught_up) // else the service of the policy does it later
-    WEIR_CHECK(i.make_first_token());
+  if (!i.member || i.member->context()->caught_up)     // else the service of the policy does it later
+    if (const auto made = i.make_first_token(); !made) // the node must renew its copies without one, too
+      spdlog::error("cannot create the admin token; the next start tries again: {}", to_string(made.error()));
   WEIR_CHECK(i.prepare_wallet());
   WEIR_CHECK(i.doors->open_doors(i.domain, i.world, i.config_limits, i.net->chain, i.net->control_url()));
   WEIR_CHECK(i.open_remote());
@@ -124,6 +127,7 @@ result<std::unique_ptr<runtime>> runtime::start(node_options options) {
   i.say(event_kind::node_started);
   remember_parts(i.folder.root(), *i.records);
   i.folder.keep_reserve(); // first, so that a node that has announced itself can be killed without losing it
+  i.register_for_commands();
   write_addresses(i.folder.root(), i.addresses(), out->swarm_addresses());
   // CAF keeps its logger for the thread that made the system, and the system's end waits for
   // the logger's: without this a node could be stopped only by the thread that started it.
@@ -151,14 +155,6 @@ status runtime::impl::open_storage() {
   return {};
 }
 
-namespace {
-
-bool is_on_devnet(const node_options& options, std::string_view network) {
-  return options.devnet || network.starts_with("weir-devnet");
-}
-
-} // namespace
-
 status runtime::impl::start_records() {
   watch_hub_options watching;
   watches = watching.counts;
@@ -166,9 +162,26 @@ status runtime::impl::start_records() {
   timer = spawn_timer(*system);
   WEIR_CHECK(start_cluster());
   if (!member)
-    store =
-        system->spawn(record_store, records, system->spawn<caf::detached>(record_writer, records), hub,
-                      is_on_devnet(options, folder.network()) ? devnet_clock() : wall_clock, record_store_options{});
+    store = system->spawn(record_store, records, system->spawn<caf::detached>(record_writer, records), hub,
+                          options.is_simulated ? devnet_clock() : wall_clock, record_store_options{});
+  return {};
+}
+
+/// A node that is alone has its defaults in the records before it takes a request. A member's services store them, once
+/// it has the cluster's records.
+status runtime::impl::store_defaults() const {
+  if (member || !has_safe_defaults(options))
+    return {};
+  const auto commit = [this](transaction_builder& t) {
+    return to_status(ask_and_wait<committed_ptr>(*system, defaults_timeout, store, atom::commit_v, t.take()));
+  };
+  WEIR_TRY(auto step, store_default_settings(*records, *records->snapshot(),
+                                             {.options = options.archive, .keys = keys, .has_safe_defaults = true}));
+  do {
+    if (!step.empty())
+      WEIR_CHECK(commit(step));
+    WEIR_TRY(step, collections::store_default_versions(*records->snapshot(), options.versions));
+  } while (!step.empty());
   return {};
 }
 
@@ -180,7 +193,7 @@ status runtime::impl::bind() {
 }
 
 status runtime::impl::grow() {
-  const bool is_devnet = is_on_devnet(options, folder.network());
+  const bool is_devnet = options.is_simulated;
   world = {is_devnet ? devnet_clock() : wall_clock, make_uuid, fill_random};
   const std::chrono::milliseconds head_offset{is_devnet ? devnet_clock_offset_ms() : 0};
   world.chain =
@@ -247,12 +260,22 @@ status runtime::impl::make_first_token() {
   WEIR_TRY(const auto in_force, options_in_force(*records->snapshot(), options));
   if (!needs_token(in_force, options.api) && (options.auth_server || !needs_token(in_force, options.gateway)))
     return {};
-  const bool needs_file = in_force.require_token || (membership && read_admin_token(folder.root()).empty());
+  const bool needs_file =
+      in_force.require_token.value_or(!options.is_simulated) || (membership && read_admin_token(folder.root()).empty());
   WEIR_TRY(const auto file,
            make_admin_token(*system, store, *records, folder.root(), needs_file, membership ? membership->self : ""));
   if (!file.empty())
     admin_token = file;
   return {};
+}
+
+/// A member may need its token later, when the cluster's policy changes.
+void runtime::impl::register_for_commands() {
+  if (!options.is_registered || !(member || needs_token(options, options.api)))
+    return;
+  registration.emplace(doors->urls().at("api"), folder.root());
+  if (!registration->outcome())
+    spdlog::info("commands of this user need --token: {}", to_string(registration->outcome().error()));
 }
 
 status runtime::impl::prepare_wallet() {
@@ -311,6 +334,7 @@ void runtime::stop() {
     return;
   i.running = false;
   remove_addresses(i.folder.root());
+  i.registration.reset();
   i.ticks.reset();
   if (i.world.chain)
     i.world.chain->save();

@@ -3,6 +3,7 @@
 #include "actors/records/watch_hub.hpp"
 #include "actors/support/scheduler.hpp"
 #include "actors/tree_setup.hpp"
+#include "node/config/default_file.hpp"
 #include "node/runtime/cluster/cluster_runtime.hpp"
 #include "node/runtime/front.hpp"
 #include "node/runtime/hot_layers.hpp"
@@ -57,6 +58,7 @@ struct runtime::impl {
   std::shared_ptr<const cluster::policy_rules> policy; ///< null on a node that is alone
   std::mutex admin_token_mutex;                        ///< the service of the policy makes a token too
   std::string admin_token;
+  std::optional<node_registration> registration;
   bool running = false;
   filecoin::key_secret wallet_passphrase; ///< only during the start
   std::optional<cluster::member_file> membership;
@@ -66,11 +68,13 @@ struct runtime::impl {
   // runtime.cpp: what is opened at a start, in this order
   status open_storage();
   status start_records();
+  status store_defaults() const;
   status bind();
   status grow();
   tree_parts parts_of_tree() const;
   status await_health() const;
   status make_first_token();
+  void register_for_commands();
   status prepare_wallet();
   status open_remote();
   void shorten_journal_hourly();

@@ -10,7 +10,7 @@ from support.cluster.fixture import Cluster, Member
 from support.harness import DEADLINE, WEIR
 from support.warm.days import real_network
 from support.warm.large_files import LargeFiles
-from support.warm.site import WARM
+from support.warm.site import DEFAULT_WARM
 
 COPIES = 2
 
@@ -20,7 +20,7 @@ def initialized_node(cluster: Cluster, *options: object) -> Member:
     folder = cluster.folder
     home, config = {"HOME": str(folder), "XDG_CONFIG_HOME": str(folder / "config")}, folder / "config/weir/config.toml"
     if not config.exists():
-        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *WARM, "--budget", "none", "--data", folder / "node"],
+        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *DEFAULT_WARM, "--budget", "none", "--data", folder / "node"],
                        env=dict(os.environ, **home), stdin=subprocess.DEVNULL, capture_output=True, timeout=DEADLINE, check=True)
     return cluster.node("node", "--config", config, *options, environment=home)
 

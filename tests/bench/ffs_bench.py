@@ -38,7 +38,7 @@ def node(data, *more):
     (data / "addresses.json").unlink(missing_ok=True)
     listeners = [word for which in ("api", "gateway", "pieces") for word in (f"--{which}", "127.0.0.1:0")]
     begin = time.monotonic()
-    with subprocess.Popen([WEIR, "node", "--data", data, *listeners, "--log-level", "error", *more],
+    with subprocess.Popen([WEIR, "node", "--data", data, *listeners, "--log-level", "error", "--no-require-token", *more],
                           stdout=subprocess.DEVNULL) as child:
         try:
             while not (data / "addresses.json").exists():

@@ -7,7 +7,7 @@ import subprocess
 from support.harness import DEADLINE, WEIR, check, weir, write_tree
 from support.values import data_of
 from support.warm.days import Days, real_network
-from support.warm.site import DAY, WARM, rented_bytes
+from support.warm.site import DAY, DEFAULT_WARM, rented_bytes
 
 USDFC, COPIES, YEAR = 10**18, 2, 365
 # The fees of contracts 1.6.0, in USDFC.
@@ -28,7 +28,7 @@ def records_growth(folder: pathlib.Path, days: int = YEAR) -> dict[str, float]:
     """A node from `weir init` syncs a folder that gets a file every day. Nothing is removed, so every piece stays."""
     with real_network(folder) as cluster:
         home = {"HOME": str(folder), "XDG_CONFIG_HOME": str(folder / "config")}
-        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *WARM, "--budget", "none", "--data", folder / "node"],
+        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *DEFAULT_WARM, "--budget", "none", "--data", folder / "node"],
                        env=dict(os.environ, **home), stdin=subprocess.DEVNULL, capture_output=True, timeout=DEADLINE, check=True)
         run = Days(cluster, cluster.node("node", "--config", folder / "config/weir/config.toml", environment=home).restart())
         sizes = {}
@@ -63,7 +63,7 @@ def cost_of_interval(interval: int, days: int, dead_size: float) -> float:
 def repacking_cost(folder: pathlib.Path, days: int = YEAR) -> dict[str, float]:
     """Every day's piece has a file that stays, and a larger one that is removed after a week."""
     with real_network(folder) as cluster:
-        run = Days(cluster, cluster.node("node", *WARM, "--warm-wait", "1d").restart(), tibPrice=f"{TIB_PRICE}USDFC")
+        run = Days(cluster, cluster.node("node", *DEFAULT_WARM).restart(), tibPrice=f"{TIB_PRICE}USDFC")
         site, kept, dying, dead_rent, framing = run.site, [], [], 0.0, 0.0
         for day in range(1, days + 1):
             run.store_waiting_data()  # repacked contents that are already waiting; later ones share the day's piece

@@ -26,7 +26,7 @@ def main():
     with tempfile.TemporaryDirectory(prefix="weir-rpc-") as name:
         data = pathlib.Path(name) / "data"
         listeners = [word for which in ("api", "gateway", "pieces") for word in (f"--{which}", "127.0.0.1:0")]
-        with subprocess.Popen([WEIR, "node", "--data", data, *listeners, "--log-level", "warn"],
+        with subprocess.Popen([WEIR, "node", "--data", data, *listeners, "--log-level", "warn", "--no-require-token"],
                               stdout=subprocess.DEVNULL) as node:
             try:
                 while not (data / "addresses.json").exists():

@@ -38,7 +38,7 @@ def help_fits_one_screen_and_lists_values(_):
 
 def a_node_ends_its_start_with_the_dashboard_and_ready(folder):
     listeners = [word for name in ("api", "gateway", "pieces") for word in (f"--{name}", "127.0.0.1:0")]
-    with subprocess.Popen([WEIR, "node", "--data", folder / "node", *listeners], stdout=subprocess.PIPE,
+    with subprocess.Popen([WEIR, "node", "--data", folder / "node", *listeners, "--no-require-token"], stdout=subprocess.PIPE,
                           stderr=subprocess.DEVNULL, text=True) as node:
         try:
             lines = []

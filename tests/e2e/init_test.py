@@ -8,10 +8,9 @@ import re
 import subprocess
 import tomllib
 
-from support.accounts.users import create
 from support.cluster.fixture import Cluster
 from support.harness import DEADLINE, WEIR, Api, Process, check, devnet_node, run_tests, weir, write_tree
-from support.node.faults import answer, event, refused, run_weir
+from support.node.faults import event, refused, run_weir
 from support.node.set_up import FREE_PORTS, home_in, with_fake_systemd
 from support.polling import eventually
 from support.warm.devnet import WarmDevnet
@@ -39,9 +38,6 @@ def init_sets_up_a_node_that_needs_no_option(folder: pathlib.Path) -> None:
         check(node.wait_ready(), node.tail())
         api = Api(node.addresses["api"])
         check(run_weir("wallet", "seed", "show", "--yes", env=home).stdout.strip() == words, "the node has another seed")
-        for path in ("/public/stats", "/public/info", "/net/addrs", "/public/miners"):
-            check(answer(api, "GET", path)[0] == 401, f"{path} needs no token")
-        check(create(api, "ann").get("/public/stats")["totalUsers"] == 1, "a token does not open the totals")
         write_tree(folder / "source", {"a": b"a" * 100_000})
         weir(api, "sync", folder / "source", "photos")
         check(weir(api, "collection", "show", "photos")[0]["versioning"] == "on", "versions are off")

@@ -19,10 +19,10 @@ from support.harness import DEADLINE, Skipped, check, run_tests, same_trees, wei
 from support.node.s3 import S3_LISTENER
 from support.recovery.world import CATALOG, World, world
 from support.values import data_of
-from support.warm.site import WARM
+from support.warm.site import DEFAULT_WARM
 
 # A small warm file would be packed within minutes, before the catalog has its copies.
-STORAGE = {"market": (), "warm": (*WARM, "--warm-wait", "1d")}
+STORAGE = {"market": (), "warm": DEFAULT_WARM}
 
 
 class Repository:

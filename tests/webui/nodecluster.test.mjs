@@ -14,7 +14,7 @@ class Member extends RealNode {
     mkdirSync(data)
     const log = openSync(join(this.folder, 'log'), 'a')
     this.child = spawn(process.env.WEIR, ['node', '--data', data, '--api', any, '--gateway', any, '--pieces', any, '--swarm', '/ip4/127.0.0.1/tcp/0',
-      '--election-timeout', '2s', '--metric-interval', '300ms', ...options], { stdio: ['ignore', log, log] })
+      '--election-timeout', '2s', '--metric-interval', '300ms', '--no-require-token', ...options], { stdio: ['ignore', log, log] })
     this.url = (await this.addresses(data)).api
   }
 }

@@ -28,6 +28,8 @@ struct archive_context {
   result<std::uint64_t> (*feature_level)(const records::reader&) = nullptr;
   /// See actors/model/policy/policy.hpp. Null on a node that is alone.
   std::shared_ptr<const cluster::policy_rules> policy = {};
+  /// Encryption, the catalog and versions are on unless the operator turns them off. False for a demo.
+  bool has_safe_defaults = false;
 };
 
 } // namespace weir

@@ -6,7 +6,7 @@
 
 namespace weir {
 
-/// A setting of the configuration that limits what the node spends, or with which providers.
+/// A setting of the configuration that a recovery brings back; see node/config/recovered_settings.hpp.
 struct stored_limit {
   std::string name, value;
   bool is_inherited = false; ///< from a lost node; it applies until the configuration has this setting
@@ -22,7 +22,7 @@ struct stored_limit {
 
 /// Stored, so that they hold for every member, after a start without the flags, and after a recovery.
 struct archive_settings {
-  static constexpr std::uint32_t version = 5;
+  static constexpr std::uint32_t version = 6;
   static constexpr const char* key = "node";
   bool encrypt = false;
   bool catalog = false;
@@ -34,6 +34,8 @@ struct archive_settings {
   std::vector<stored_limit> limits{};                       ///< sorted by name
   bool is_rent_ended = false;  ///< from `weir warm end` until new data or a deposit. The catalog is off meanwhile.
   bool data_reduction = false; ///< see data_reduction.hpp
+  /// The operator has turned the setting off, so the default does not turn it on again.
+  bool no_encrypt = false, no_catalog = false;
 
   friend bool operator==(const archive_settings&, const archive_settings&) = default;
   template <class Self, class V>
@@ -48,6 +50,8 @@ struct archive_settings {
     v("limits", s.limits, 3);
     v("isRentEnded", s.is_rent_ended, 4);
     v("dataReduction", s.data_reduction, 5);
+    v("noEncrypt", s.no_encrypt, 6);
+    v("noCatalog", s.no_catalog, 6);
   }
 };
 
@@ -82,23 +86,13 @@ struct records::table_of<retired_seed> {
   static std::string encoded_key(const retired_seed& r) { return encode_key(key(r)); }
 };
 
-/// The settings that apply. A flag that turns one on counts before it is stored; one that turns it off only afterwards.
-/// `archive` may be null.
-inline result<archive_settings> effective_archive_settings(const records::reader& state,
-                                                           const archive_context* archive) {
-  WEIR_TRY(const auto found, state.find<archive_settings>(archive_settings::key));
-  auto settings = found ? found->value : archive_settings{};
-  if (archive != nullptr) {
-    settings.encrypt = settings.encrypt || archive->options.encrypt.value_or(false);
-    settings.catalog = settings.catalog || archive->options.catalog.value_or(false);
-    settings.data_reduction = settings.data_reduction || archive->options.data_reduction.value_or(false);
-    settings.storage = first_choice(settings.storage, archive->options.storage);
-    settings.catalog_storage = first_choice(settings.catalog_storage, archive->options.catalog_storage);
-    if (settings.warm_wait == 0)
-      settings.warm_wait = archive->options.warm_wait;
-  }
-  settings.catalog = settings.catalog && !settings.is_rent_ended;
-  return settings;
-}
+inline constexpr epoch_delta default_warm_wait = epochs_per_day;
+
+/// Gives the built-in value to each setting that the operator has not chosen, in the records or at this start.
+void add_default_settings(archive_settings& settings, const archive_context& archive);
+
+/// The settings that apply. A flag or default that turns one on counts before it is stored; a flag that turns it off
+/// only afterwards. `archive` may be null.
+result<archive_settings> effective_archive_settings(const records::reader& state, const archive_context* archive);
 
 } // namespace weir

@@ -2,8 +2,6 @@
 
 #include "messages/types/units.hpp"
 
-#include <algorithm>
-
 namespace weir {
 
 namespace stored_values {
@@ -35,30 +33,33 @@ std::string format_epochs(epoch_delta value) {
   return value > 0 ? std::to_string(value) + "epochs" : "";
 }
 
-/// One of two opposite switches. False means that it is not given.
-template <auto Field, bool Meaning>
+template <auto Field>
 status parse_switch(archive_options& into, const std::string& text) {
-  if (text == "true")
-    into.*Field = Meaning;
-  else if (into.*Field == Meaning)
-    (into.*Field).reset();
+  into.*Field = text == "true";
   return {};
 }
 
-template <auto Field, bool Meaning>
+template <auto Field>
 std::string format_switch(const archive_options& given) {
-  return given.*Field == Meaning ? "true" : "false";
-}
-
-void store_catalog(archive_settings& into, const archive_options& given) {
-  into.catalog = given.catalog.value_or(into.catalog);
-}
-
-void store_data_reduction(archive_settings& into, const archive_options& given) {
-  into.data_reduction = given.data_reduction.value_or(into.data_reduction);
+  if (!(given.*Field))
+    return {};
+  return *(given.*Field) ? "true" : "false";
 }
 
 constexpr auto all = std::to_array<stored_setting>({
+    {.name = "encrypt",
+     .help = "encrypt new pieces with a key that derives from the seed; the node keeps this setting",
+     .default_text = "the stored setting, which is on at first, and off in a demo",
+     .listed_after = "allow-padding",
+     .subject = "encrypt",
+     .group = "encrypt",
+     .parse = parse_switch<&archive_options::encrypt>,
+     .format = format_switch<&archive_options::encrypt>,
+     .store =
+         [](auto& into, const auto& given) {
+           into.encrypt = given.encrypt == true;
+           into.no_encrypt = !into.encrypt;
+         }},
     {.name = "storage",
      .argument = "KIND",
      .help = "market or warm: the kind of new copies; the node keeps this setting",
@@ -76,7 +77,7 @@ constexpr auto all = std::to_array<stored_setting>({
     {.name = "warm-wait",
      .argument = "DURATION",
      .help = "how long warm data waits for more while its fee exceeds a year of its rent; the node keeps this setting",
-     .default_text = "the stored setting, which is 5m at first",
+     .default_text = "the stored setting, which is 1d at first",
      .listed_after = "storage",
      .subject = "storage",
      .group = "warm-wait",
@@ -87,42 +88,28 @@ constexpr auto all = std::to_array<stored_setting>({
          },
      .format = [](const auto& given) { return format_epochs(given.warm_wait); },
      .store = [](auto& into, const auto& given) { into.warm_wait = given.warm_wait; }},
-    {.name = "no-data-reduction",
-     .help = "store new data at its full size; the node keeps this setting",
-     .default_text = "the stored setting",
-     .listed_after = "warm-wait",
-     .subject = "storage",
-     .group = "data-reduction",
-     .parse = parse_switch<&archive_options::data_reduction, false>,
-     .format = format_switch<&archive_options::data_reduction, false>,
-     .store = store_data_reduction},
     {.name = "data-reduction",
      .help = "store fewer bytes in new encrypted warm pieces; the node keeps this setting",
      .default_text = "the stored setting, which is off at first",
-     .listed_after = "no-data-reduction",
+     .listed_after = "warm-wait",
      .subject = "storage",
      .group = "data-reduction",
-     .parse = parse_switch<&archive_options::data_reduction, true>,
-     .format = format_switch<&archive_options::data_reduction, true>,
-     .store = store_data_reduction},
-    {.name = "no-catalog",
-     .help = "stop storing the catalog; the node keeps this setting",
-     .default_text = "the stored setting",
+     .parse = parse_switch<&archive_options::data_reduction>,
+     .format = format_switch<&archive_options::data_reduction>,
+     .store = [](auto& into, const auto& given) { into.data_reduction = given.data_reduction == true; }},
+    {.name = "catalog",
+     .help = "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
+     .default_text = "the stored setting, which is on at first, and off in a demo",
      .listed_after = "keep-within",
      .subject = "catalog",
      .group = "catalog",
-     .parse = parse_switch<&archive_options::catalog, false>,
-     .format = format_switch<&archive_options::catalog, false>,
-     .store = store_catalog},
-    {.name = "catalog",
-     .help = "store the node's records, encrypted, in deals for `weir recover`; the node keeps this setting",
-     .default_text = "the stored setting, which is off at first",
-     .listed_after = "no-catalog",
-     .subject = "catalog",
-     .group = "catalog",
-     .parse = parse_switch<&archive_options::catalog, true>,
-     .format = format_switch<&archive_options::catalog, true>,
-     .store = store_catalog},
+     .parse = parse_switch<&archive_options::catalog>,
+     .format = format_switch<&archive_options::catalog>,
+     .store =
+         [](auto& into, const auto& given) {
+           into.catalog = given.catalog == true;
+           into.no_catalog = !into.catalog;
+         }},
     {.name = "catalog-storage",
      .argument = "KIND",
      .help = "market or warm: the kind of the catalog's own pieces; the node keeps this setting",
@@ -153,10 +140,6 @@ constexpr auto all = std::to_array<stored_setting>({
 
 const std::array<stored_setting, stored_setting_count>& stored_settings() {
   return stored_values::all;
-}
-
-bool has_stored_settings(const archive_options& given) {
-  return std::ranges::any_of(stored_settings(), [&given](const stored_setting& s) { return s.is_given(given); });
 }
 
 } // namespace weir

@@ -22,9 +22,7 @@ struct stored_setting {
   bool is_given(const archive_options& given) const { return format(given) != format({}); }
 };
 
-inline constexpr std::size_t stored_setting_count = 8;
+inline constexpr std::size_t stored_setting_count = 7;
 const std::array<stored_setting, stored_setting_count>& stored_settings();
-
-bool has_stored_settings(const archive_options& given);
 
 } // namespace weir

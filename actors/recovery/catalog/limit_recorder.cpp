@@ -20,9 +20,16 @@ result<transaction_builder> record_limits(const records::reader& state, const ar
   auto after = found->value;
   auto given = archive.options.limits;
   WEIR_TRY(const auto policy, cluster::stored_policy(state));
+  // Members differ in their own settings, so those of the node that founded the cluster stay.
+  const auto is_of_member = [&archive](const std::string& name) {
+    return archive.policy && !name.starts_with("schedulers.") && std::ranges::count(archive.policy->names, name) == 0;
+  };
+  std::erase_if(given, [&](const auto& setting) { return is_of_member(setting.first); });
   for (const auto& value : policy.value_or(cluster::policy_values{}))
     given[value.name] = value.value;
   std::erase_if(after.limits, [&](const stored_limit& l) {
+    if (is_of_member(l.name))
+      return false;
     return !l.is_inherited || given.contains(l.name)
            || (policy && archive.policy && std::ranges::count(archive.policy->names, l.name) > 0);
   });

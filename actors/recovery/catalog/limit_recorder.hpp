@@ -1,5 +1,5 @@
 #pragma once
-// Copies the configured spending limits and the cluster's policy into the records, so that the catalog has them.
+// Copies the settings that a recovery brings back, and the cluster's policy, into the records, which the catalog has.
 #include "actors/support/service/service.hpp"
 
 namespace weir::service_ids {

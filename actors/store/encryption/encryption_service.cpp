@@ -4,7 +4,6 @@
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/encryption/reencryption.hpp"
-#include "actors/store/member_copies/cluster_waits.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir {
@@ -35,19 +34,6 @@ public:
   }
 
 private:
-  status start(const records::reader& /* state */) override {
-    if (env().archive && env().archive->options.encrypt)
-      cluster::when_caught_up(self(), env(), [this] { mark("encrypt"); });
-    return {};
-  }
-
-  /// Stores the flag that the node was started with. A cluster refuses that until all its members can encrypt.
-  task<nothing> reconcile(const std::string& /* key */) override {
-    return commit([wanted = env().archive->options.encrypt.value_or(false)](const records::reader& state) {
-      return store_archive_setting(state, &archive_settings::encrypt, wanted, "encrypt");
-    });
-  }
-
   task<nothing> on_seed_shown(const request_context& c, const note_seed_shown& q) {
     WEIR_CHECK(check_encryption_available(*newest(), env().archive.get()));
     auto build = [&q](const records::reader& state) {

@@ -43,7 +43,10 @@ bool admit_request(request& r, access needed) {
   if (needed.needs == access::role::anyone) {
     const bool shows_data = sent.path.starts_with("/public/") || sent.path.starts_with("/retrieval-candidates/")
                             || sent.path.starts_with("/net/");
-    const bool is_open = r.node->options.estuary_public && http::check_guard({.any_host = true}, sent);
+    // Without the setting they are open only to a caller who needs no token for the rest of the API either.
+    const auto& setting = r.node->options.estuary_public;
+    const bool is_public = setting ? *setting : admit(sent, *r.node, r.node->rules, allow::reader).ok();
+    const bool is_open = is_public && http::check_guard({.any_host = true}, sent);
     return !shows_data || is_open || authenticate(r, level::any_key);
   }
   const auto who = authenticate(r, needed);

@@ -2,7 +2,6 @@
 
 #include "actors/ipfs/public_links.hpp"
 #include "actors/ipfs/readable_blocks.hpp"
-#include "actors/model/policy/policy.hpp"
 #include "actors/store/holdings/unpinned.hpp"
 #include "actors/store/retrieval/block_search.hpp"
 #include "adapters/http/guard.hpp"
@@ -87,18 +86,12 @@ void add_access_hooks(gateway::backend& backend, services& node, const access_ru
   backend.is_denied = [ipfs = node.ipfs](const cid& block, std::string_view path) {
     return ipfs->denied.contains(block, path);
   };
-  // On loopback the pages of a public site need these to load their parts, because they lack the operator's rights.
-  if (rules.need_token && !node.options.gateway_public)
+  // What the owner has made public needs no token on loopback. Further away it needs `gateway-public`.
+  if ((node.options.tls_in_front || !is_loopback(node.options.gateway)) && !node.options.gateway_public)
     return;
-  const auto is_open = [&node] {
-    return !node.cluster || node.options.gateway_public
-           || !cluster::policy_requires_token(*node.newest(), node.actors.archive.get());
-  };
-  backend.is_public = [is_open, check = public_root_check{node}](const cid& root) mutable {
-    return is_open() && check(root);
-  };
-  backend.is_public_block = [is_open, ipfs = node.ipfs, records = node.commits.records](const cid& block) {
-    return is_open() && (ipfs->published->contains(block) || is_public_unpinned(*records, block).value_or(false));
+  backend.is_public = public_root_check{node};
+  backend.is_public_block = [ipfs = node.ipfs, records = node.commits.records](const cid& block) {
+    return ipfs->published->contains(block) || is_public_unpinned(*records, block).value_or(false);
   };
   backend.on_public_block = [records = node.commits.records](const cid& block, bytes_view data) {
     std::ignore = index_public_links(*records, block, data); // The block itself can be served in any case.

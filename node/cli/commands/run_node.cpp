@@ -10,6 +10,7 @@
 #include "node/cli/commands/node_log.hpp"
 #include "node/cli/commands/shared.hpp"
 #include "node/config/default_file.hpp"
+#include "node/config/folder_settings.hpp"
 #include "node/config/listeners.hpp"
 #include "node/config/unit_check.hpp"
 #include "node/config/values.hpp"
@@ -58,16 +59,6 @@ std::jthread log_stalls() {
 
 namespace {
 
-/// The file of --config, or the default file if there is no --data either.
-result<std::optional<std::string>> config_file_of(const parsed& p) {
-  if (p.has("config") || p.has("data"))
-    return p.has("config") ? std::optional{p.get("config")} : std::nullopt;
-  const auto file = default_config_file();
-  if (std::error_code ignored; !file || !std::filesystem::exists(*file, ignored))
-    return fail(errc::usage, "The data folder is required. Pass --data DIR, or run `weir init` first.");
-  return std::optional{file->string()};
-}
-
 /// `weir init` has filled the folder. A node that started without it would encrypt with a seed that has no backup.
 status check_initialized(const node_options& options) {
   const auto& data = options.data;
@@ -89,42 +80,72 @@ bool is_same_folder(const std::filesystem::path& a, const std::filesystem::path&
          == std::filesystem::absolute(b / "", ignored).lexically_normal();
 }
 
-/// The file, then the command line over it.
-result<node_options> options_of(context& c) {
-  const auto& p = c.given();
-  const auto contradiction = fail(errc::usage, "Give only one of encrypt and no-encrypt.");
-  if (p.has("encrypt") && p.has("no-encrypt"))
-    return contradiction;
-  if (p.has("catalog") && p.has("no-catalog"))
-    return fail(errc::usage, "Give only one of catalog and no-catalog.");
-  if (p.has("versions") && p.has("no-versions"))
-    return fail(errc::usage, "Give only one of versions and no-versions.");
-  node_options o;
-  WEIR_TRY(const auto file, config_file_of(p));
-  bool is_from_init = false;
-  if (file) {
-    WEIR_TRY(auto text, read_user_file(*file));
-    is_from_init = !p.has("config") || text.find(generated_config_mark) != std::string::npos;
-    WEIR_TRY(auto values, parse_config(text));
-    if (values.empty())
-      c.note("warning: the configuration has no settings.");
-    for (const auto& [name, value] : values) {
-      const bool encrypted = o.archive.encrypt.value_or(false);
-      WEIR_CHECK(apply_setting(o, name, value));
-      if (encrypted && !o.archive.encrypt.value_or(false))
-        return contradiction;
-      if (const auto unit = check_unit(name, value); !unit && !p.has(name))
-        o.unclear_units.push_back(unit.error().message);
-    }
+/// The file of --config, or else the default file, unless --data names another folder than it does.
+result<std::optional<std::string>> config_file_of(const parsed& p) {
+  if (p.has("config"))
+    return std::optional{p.get("config")};
+  const auto file = default_config_file();
+  if (p.has("data")) {
+    node_options given;
+    WEIR_CHECK(apply_setting(given, "data", p.get("data")));
+    const auto configured = configured_data_folder();
+    return !configured.empty() && is_same_folder(given.data, configured) ? std::optional{file->string()} : std::nullopt;
   }
-  const auto configured = o.data;
+  if (std::error_code ignored; !file || !std::filesystem::exists(*file, ignored))
+    return fail(errc::usage, "The data folder is required. Pass --data DIR, or run `weir init` first.");
+  return std::optional{file->string()};
+}
+
+/// Applies the values of the configuration file, and the command line over them.
+status apply_given(const parsed& p, const std::map<std::string, std::string>& values, node_options& o) {
+  const auto is_true = [&values](const std::string& name) {
+    return values.contains(name) && values.at(name) == "true";
+  };
+  if (is_true("encrypt") && is_true("no-encrypt"))
+    return fail(errc::usage, "Give only one of encrypt and no-encrypt.");
+  for (const auto& [name, value] : values) {
+    WEIR_CHECK(apply_setting(o, name, value));
+    if (const auto unit = check_unit(name, value); !unit && !p.has(name))
+      o.unclear_units.push_back(unit.error().message);
+  }
   for (const auto& s : settings())
     if (p.has(s.name))
       WEIR_CHECK(apply_setting(o, s.name, p.get(s.name)));
-  o.scrubs_alone = o.scrubs_alone || is_from_init;
-  if (is_from_init && is_same_folder(o.data, configured))
-    WEIR_CHECK(check_initialized(o));
-  return o;
+  for (const auto name : negatable_settings)
+    if (const auto negated = "no-" + std::string{name}; p.has(negated)) {
+      if (p.has(name))
+        return fail(errc::usage, "Give only one of " + std::string{name} + " and " + negated + ".");
+      WEIR_CHECK(apply_setting(o, name, "false"));
+    }
+  return {};
+}
+
+struct node_start {
+  node_options options;
+  std::string init_text{}; ///< of the configuration file, if that is the one that `weir init` wrote for this folder
+};
+
+/// The folder's settings, then the file, then the command line.
+result<node_start> start_of(context& c) {
+  const auto& p = c.given();
+  WEIR_TRY(const auto file, config_file_of(p));
+  WEIR_TRY(const auto text, file ? read_user_file(*file) : std::string{});
+  WEIR_TRY(const auto values, parse_config(text));
+  if (file && values.empty())
+    c.note("warning: the configuration has no settings.");
+  node_options given, configured;
+  WEIR_CHECK(apply_given(p, values, given));
+  if (values.contains("data"))
+    WEIR_CHECK(apply_setting(configured, "data", values.at("data")));
+  const bool is_from_init = file && (!p.has("config") || text.find(generated_config_mark) != std::string::npos);
+  if (is_from_init && is_same_folder(given.data, configured.data)) {
+    WEIR_CHECK(check_initialized(given));
+    return node_start{std::move(given), text};
+  }
+  node_start start;
+  WEIR_CHECK(apply_folder_settings(given.data, start.options));
+  WEIR_CHECK(apply_given(p, values, start.options));
+  return start;
 }
 
 void tell(context& c, const std::map<std::string, std::string>& addresses, const std::vector<std::string>& swarm = {}) {
@@ -150,6 +171,7 @@ result<int> run_auth_server(context& c) {
   hold_signals();
   log_to_stderr(options.log_level);
   const auto watchdog = log_stalls();
+  options.is_registered = true;
   WEIR_TRY(auto server, runtime::start(std::move(options)));
   tell(c, server->addresses());
   if (auto file = server->admin_token_file(); !file.empty())
@@ -160,7 +182,8 @@ result<int> run_auth_server(context& c) {
 }
 
 result<int> run_node(context& c) {
-  WEIR_TRY(auto options, options_of(c));
+  WEIR_TRY(auto start, start_of(c));
+  auto& options = start.options;
   WEIR_CHECK(check_options(options));
   WEIR_CHECK(http::configure_outbound(options.ca_file, options.proxy));
   if (const auto note = http::unused_proxy_note(); !note.empty())
@@ -171,14 +194,17 @@ result<int> run_node(context& c) {
   const auto watchdog = log_stalls();
   bool lonely = !options.devnet && options.chain.empty();
   const auto data = options.data;
-  const bool requires_token = options.require_token;
+  const auto configured = configured_data_folder();
+  options.is_registered = configured.empty() || !is_same_folder(data, configured);
   WEIR_TRY(auto node, runtime::start(std::move(options)));
+  if (const auto saved = start.init_text.empty() ? status{} : save_folder_settings(data, start.init_text); !saved)
+    spdlog::warn("cannot copy the configuration into the data folder: {}", to_string(saved.error()));
   tell(c, node->addresses(), node->swarm_addresses());
   if (lonely)
     c.note("This node has neither --devnet nor --chain, so it stores data but makes no deals.");
   if (auto file = node->admin_token_file(); !file.empty())
     c.note("The admin token is in " + file + ".");
-  if (requires_token)
+  if (!read_admin_token(data).empty())
     c.note("`weir dashboard` prints a link that signs you in.");
   (c.json() ? c.err() : c.out()) << "dashboard " + node->addresses().at("api") + "\nready\n" << std::flush;
   notify_ready();
@@ -235,11 +261,15 @@ result<int> run_devnet(context& c) {
 
 std::vector<command> process_commands() {
   std::vector<option> options;
-  for (const auto& s : settings())
-    options.push_back({std::string{s.name}, std::string{s.argument}, setting_help(s)});
+  for (const auto& s : settings()) {
+    const std::string name{s.name};
+    options.push_back({name, std::string{s.argument}, setting_help(s)});
+    if (std::ranges::count(negatable_settings, s.name) > 0)
+      options.push_back({"no-" + name, "", "turn --" + name + " off"});
+  }
   options.push_back({"config", "FILE", "read settings from this TOML or JSON file; options override it"});
   return {
-      {"node", "Run a node. Without --data and --config, it reads the file that `weir init` wrote.",
+      {"node", "Run a node. It keeps to the answers that `weir init` got for its data folder.",
        "--data ~/weir --devnet", run_node, options},
       {"auth-server",
        "Run the account service alone, for nodes that are started with --auth-url.",
@@ -247,7 +277,7 @@ std::vector<command> process_commands() {
        run_auth_server,
        {{"data", "DIR", "folder for its accounts; required"},
         {"api", "HOST:PORT", "listen address; port 0 selects a free port (default: 127.0.0.1:3007)"},
-        {"tls-in-front", "", "a TLS proxy is in front of it, so every request needs a token"},
+        {"tls-in-front", "", "a TLS proxy is in front of it; required off loopback"},
         {"log-level", "LEVEL", "trace, debug, info, warn, error or off (default: info)"}}},
       {"devnet",
        "Run a standalone devnet: a simulated chain with eight storage providers.",

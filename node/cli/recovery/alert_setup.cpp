@@ -36,21 +36,22 @@ bool ask_for_alert_url(context& c, std::istream& terminal, const std::filesystem
 
 } // namespace
 
-void set_up_alerts(context& c, const std::filesystem::path& config, std::istream* terminal) {
+void set_up_alerts(context& c, const std::filesystem::path& config, const std::map<std::string, std::string>& recovered,
+                   std::istream* terminal) {
   const auto text = config.empty() ? std::string{} : read_user_file(config.string()).value_or("");
   const auto options = options_in(text).value_or({});
   std::vector<std::string> missing;
   const auto offer = [&](const std::string& name, const std::string& value, const char* question) {
-    if (value.empty() && (terminal == nullptr || !ask_for_alert_url(c, *terminal, config, name, question)))
+    if (value.empty() && !recovered.contains(name)
+        && (terminal == nullptr || !ask_for_alert_url(c, *terminal, config, name, question)))
       missing.push_back("`" + name + "`");
   };
   offer("heartbeat", options.heartbeat,
         "Which URL should get the node's heartbeat? The old node's monitor waits for it, if there was one.");
   offer("alert-url", options.alert_url, "Which webhook, such as Slack's or ntfy's, should get the node's alerts?");
   if (!missing.empty())
-    c.note("Alerts are not recovered. To be told when the node needs you, set " + join_with(missing, " and ") + " in "
-           + (config.empty() ? "its configuration" : config.string())
-           + ". A backup of the home folder has the old URLs in .config/weir/config.toml.");
+    c.note("To be told when the node needs you, set " + join_with(missing, " and ") + " in "
+           + (config.empty() ? "its configuration" : config.string()) + ".");
   if (!options.notify_desktop)
     c.note(config.empty() ? "The setting `notify-desktop` turns desktop notifications on."
                           : "`weir init --service` runs the node as a service, with desktop notifications.");

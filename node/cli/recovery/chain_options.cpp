@@ -1,6 +1,7 @@
 #include "node/cli/recovery/chain_options.hpp"
 
 #include "node/cli/commands/node_log.hpp"
+#include "node/cli/setup/networks.hpp"
 #include "node/runtime/open_files.hpp"
 
 #include <csignal>
@@ -34,6 +35,8 @@ private:
 
 status prepare_chain_access(context& c, recovery::recovery_request& request) {
   const auto& given = c.given();
+  if (is_public_gateway(given.get("chain")))
+    WEIR_CHECK(apply_setting(request.node, "chain-rate", public_gateway_rate));
   for (const char* name : {"data", "chain", "chain-token-file", "chain-rate"})
     if (given.has(name))
       WEIR_CHECK(apply_setting(request.node, name, given.get(name)));

@@ -2,7 +2,9 @@
 
 #include "adapters/http/outbound.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/setup/networks.hpp"
 #include "node/config/default_file.hpp"
+#include "node/config/folder_settings.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/text_file.hpp"
 
@@ -27,15 +29,15 @@ setting_list s3_settings_of(const parsed& given) {
 result<setting_list> settings_of_recovery(context& c) {
   const auto& given = c.given();
   WEIR_TRY(const auto data, default_data_folder());
-  setting_list chosen{{"data", data.string()}, {"chain", given.get("chain")}, {"estuary-public", "token"}};
-  if (!given.has("chain"))
-    chosen.erase(chosen.begin() + 1);
+  setting_list chosen{{"data", data.string()}};
+  if (given.has("chain"))
+    chosen.emplace_back("chain", given.get("chain"));
   std::ranges::move(s3_settings_of(given), std::back_inserter(chosen));
   for (const char* name : {"chain-token-file", "wallet-key-file"})
     if (std::error_code ignored; given.has(name))
       chosen.emplace_back(name, std::filesystem::absolute(given.get(name), ignored).string());
-  if (given.has("chain-rate"))
-    chosen.emplace_back("chain-rate", given.get("chain-rate"));
+  if (given.has("chain-rate") || is_public_gateway(given.get("chain")))
+    chosen.emplace_back("chain-rate", given.get("chain-rate", public_gateway_rate));
   if (given.has("private-providers"))
     chosen.emplace_back("private-providers", "true");
   WEIR_CHECK(add_overrides(c, chosen));
@@ -92,9 +94,12 @@ status write_default_setup(context& c, default_setup setup, const recovery::repo
     if (std::ranges::count(settings(), name, &setting::name) > 0
         && std::ranges::count(setup.settings, name, &setting_list::value_type::first) == 0)
       setup.settings.emplace_back(name, value);
-  WEIR_CHECK(write_file_durably(setup.file, as_bytes(toml_text(setup.settings)), 0600)); // URLs may contain tokens
+  const auto text = toml_text(setup.settings);
+  WEIR_CHECK(write_file_durably(setup.file, as_bytes(text), 0600)); // URLs may contain tokens
+  WEIR_TRY(const auto options, options_in(text));
+  WEIR_CHECK(save_folder_settings(options.data, text));
   std::vector<std::string> unset;
-  for (const std::string name : {"keep-free", "auto-deposit", "public-url", "reference-root"})
+  for (const std::string name : {"public-url", "reference-root"})
     if (std::ranges::count(setup.settings, name, &setting_list::value_type::first) == 0)
       unset.push_back("`" + name + "`");
   c.note("Wrote " + setup.file.string() + ". Add what else the old node had"

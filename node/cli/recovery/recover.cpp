@@ -155,7 +155,7 @@ result<int> run_recovery(context& c) {
   const bool is_new_config = !setup.settings.empty();
   WEIR_CHECK(write_default_setup(c, std::move(setup), found));
   const bool may_ask = is_new_config && ::isatty(STDIN_FILENO) != 0; // a script that supplies the words must not wait
-  set_up_alerts(c, config, may_ask ? terminal : nullptr);
+  set_up_alerts(c, config, found.limits, may_ask ? terminal : nullptr);
   c.note(std::string{c.given().has("data") ? "Start the node on this folder." : "Start the node with `weir node`."}
          + next_step_text(request, found));
   return 0;

@@ -5,6 +5,7 @@
 #include "messages/types/units.hpp"
 #include "node/cli/commands/operator_credentials.hpp"
 #include "node/cli/commands/shared.hpp"
+#include "node/config/recovered_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 namespace weir::cli {
@@ -99,7 +100,7 @@ std::string recovery_json(const recovery::report& found) {
   w.key("operatorCredentials").raw(to_json(found.of_operator).dump());
   w.key("limits").begin_object();
   for (const auto& [name, value] : found.limits)
-    w.member(name, value);
+    w.member(name, shown_setting(name, value));
   w.end_object().key("unknownPieces").begin_array();
   for (const auto& p : found.unknown)
     w.begin_object()
@@ -131,7 +132,7 @@ void print_recovery(context& c, const recovery::report& found) {
   if (found.kept_until != no_epoch)
     c.line("kept      until " + report_time(found.kept_until_time) + " without further payments");
   for (const auto& limit : found.limits)
-    c.line("limit     " + limit.first + " = " + limit.second);
+    c.line("setting   " + limit.first + " = " + shown_setting(limit.first, limit.second));
   print_findings(c, "The newest whole runs:", found.runs, [](const recovery::recovered_run& run) {
     return run.collection + (run.ended.value == 0 ? "  none" : "@whole  " + report_time(run.ended)) + "  ("
            + run.owner.value + ")";

@@ -13,6 +13,7 @@
 #include "node/cli/setup/vault_choice.hpp"
 #include "node/cli/setup/warm_defaults.hpp"
 #include "node/config/default_file.hpp"
+#include "node/config/folder_settings.hpp"
 #include "node/config/options.hpp"
 #include "node/runtime/runtime.hpp"
 #include "node/support/folder/folder_parts.hpp"
@@ -41,11 +42,12 @@ struct new_wallet {
 
 /// It is stored in the node's records, and not in the file, so that `weir data-reduction off` lasts.
 bool chooses_data_reduction(const node_options& options) {
-  return options.archive.storage == storage_choice::warm && options.archive.encrypt.value_or(false)
+  return options.archive.storage == storage_choice::warm && options.archive.encrypt.value_or(true)
          && options.archive.data_reduction.value_or(true);
 }
 
-/// Runs the node for a moment, on free loopback ports and without a real network, so that it creates its seed.
+/// Runs the node for a moment, on free loopback ports and without a real network, so that it creates its seed and
+/// stores its defaults.
 result<new_wallet> create_wallet(const node_options& configured, const init_choices& chosen) {
   const auto& rent_budget = chosen.rent_budget;
   node_options options;
@@ -55,11 +57,15 @@ result<new_wallet> create_wallet(const node_options& configured, const init_choi
   options.devnet = configured.devnet;
   options.devnet_seed = configured.devnet_seed;
   options.devnet_profile = configured.devnet_profile;
-  options.require_token = configured.require_token; // else another user could read the seed meanwhile
-  if (!chosen.vault.empty()) {                      // it needs the S3 endpoint, and warns a node that does not encrypt
+  if (!chosen.vault.empty()) // it needs the S3 endpoint
     options.singularity = configured.singularity;
-    options.archive.encrypt = configured.archive.encrypt;
-  }
+  options.is_init_run = true;
+  options.archive.encrypt = configured.archive.encrypt; // so that no default is stored in their place
+  options.archive.catalog = configured.archive.catalog;
+  options.archive.warm_wait = configured.archive.warm_wait;
+  options.versions = configured.versions;
+  if (configured.require_token == true) // else another user could read the seed meanwhile
+    options.require_token = true;
   WEIR_TRY(const auto running, runtime::start(std::move(options)));
   const auto api = running->addresses().at("api");
   const bool is_open{client{api, ""}.get("/wallets")}; // a recovered folder can require a token too
@@ -103,7 +109,7 @@ void note_choices(context& c, const node_options& options) {
   if (options.keep_free != 0 && options.offload_early && options.archive.storage == storage_choice::warm)
     c.note("`offload-early` is on: while work waits for room, the node also deletes its own copies of data that two "
            "providers have stored and returned, but not yet proven.");
-  if (options.require_token)
+  if (options.require_token.value_or(!options.devnet))
     c.note("The node requires a token, also from this machine. Your commands find it, and `weir dashboard` prints a "
            "sign-in link.");
   if (options.heartbeat.empty())
@@ -191,16 +197,18 @@ status join_cluster(node_options options, const std::string& invitation) {
 }
 
 /// A member that joins gets no wallet of its own.
-result<new_wallet> create_node(const node_options& options, const init_choices& chosen,
+result<new_wallet> create_node(const node_options& options, const init_choices& chosen, const std::string& text,
                                const std::optional<service_account>& account) {
   std::error_code ignored; // the node reports what is wrong with its folder
   fs::create_directories(fs::path{options.data}.parent_path(), ignored);
   new_wallet wallet;
   const auto create = [&]() -> status {
-    if (!chosen.invitation.empty())
-      return join_cluster(options, chosen.invitation);
-    WEIR_TRY(wallet, create_wallet(options, chosen));
-    return {};
+    if (chosen.invitation.empty()) {
+      WEIR_TRY(wallet, create_wallet(options, chosen));
+    } else {
+      WEIR_CHECK(join_cluster(options, chosen.invitation));
+    }
+    return save_folder_settings(options.data, text);
   };
   WEIR_CHECK(account ? run_as(*account, options.data, create) : create());
   return wallet;
@@ -246,7 +254,7 @@ status set_up_node(context& c, const fs::path& file, const std::optional<service
   std::error_code code;
   if (fs::create_directories(file.parent_path(), code); code)
     return os_error(code.value(), "The folder of the configuration cannot be created.", file.parent_path());
-  WEIR_TRY(const auto wallet, create_node(options, chosen, account));
+  WEIR_TRY(const auto wallet, create_node(options, chosen, text, account));
   if (joins)
     c.print(json::object({{"config", file.string()}, {"data", options.data}}), "joined the cluster");
   else
@@ -318,8 +326,8 @@ std::vector<command> init_commands() {
   return {
       {"init",
        "Set up a node. It asks for what the options leave open, prints the seed words, and writes the default "
-       "configuration file with encryption, the catalog and versions turned on. On mainnet and calibration it "
-       "chooses warm storage, keep-free, min-free and offload-early, and the node requires a token.",
+       "configuration file. The data folder keeps the answers too. On mainnet and calibration it chooses warm "
+       "storage, keep-free, min-free and offload-early.",
        "--network devnet --budget 10FIL/30d",
        init_command::run,
        {{"network", "NAME|URL",

@@ -1,11 +1,13 @@
 #include "node/cli/setup/init_choices.hpp"
 
+#include "actors/collections/default_versions.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/cli/setup/market_price.hpp"
 #include "node/cli/setup/questions.hpp"
 #include "node/cli/setup/vault_choice.hpp"
+#include "node/config/version_settings.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <unistd.h>
@@ -51,7 +53,7 @@ status add_network(context& c, const std::string& network, init_choices& all) {
   WEIR_TRY(const auto options, options_so_far(c, all.settings));
   if (options.chain == all.network->endpoint)
     all.settings.emplace_back("chain-rate", public_gateway_rate);
-  if (all.invitation.empty())
+  if (all.invitation.empty()) // whatever the endpoint calls itself
     all.settings.emplace_back("require-token", "true");
   return {};
 }
@@ -68,10 +70,8 @@ result<std::string> add_storage(context& c, const std::string& network, init_cho
   }
   if (kind != default_storage || c.given().has("force")) // a data folder that is kept may have another kind
     all.settings.emplace_back("storage", kind);
-  if (kind == "warm") {
-    all.settings.emplace_back("warm-wait", "1d");
-    all.settings.emplace_back("ffs-first-funds", "0FIL"); // only market deals are paid from an instance's address
-  }
+  if (kind == "warm") // only market deals are paid from an instance's address
+    all.settings.emplace_back("ffs-first-funds", "0FIL");
   return kind;
 }
 
@@ -222,6 +222,22 @@ status add_membership(context& c, setting_list& chosen) {
   return {};
 }
 
+/// A rule in the configuration replaces the whole default. `--set` changes only the part that it names.
+void add_default_retention(context& c, setting_list& chosen) {
+  const auto changes_retention = [](const std::string& text) {
+    node_options o;
+    const auto equals = text.find('=');
+    const auto name = text.substr(0, equals);
+    return equals != std::string::npos && version_settings_in_force(o).contains(name)
+           && apply_setting(o, name, text.substr(equals + 1)) && o.versions.on != false;
+  };
+  constexpr auto rule = collections::default_retention;
+  if (std::ranges::any_of(c.given().all("set"), changes_retention))
+    chosen.insert(chosen.end(), {{"keep-within", std::to_string(rule.within_s / 86'400) + "d"},
+                                 {"keep-monthly", std::to_string(rule.monthly)},
+                                 {"keep-yearly", std::to_string(rule.yearly)}});
+}
+
 /// What only a first node chooses. A member inherits it.
 status add_payment(context& c, const std::string& network, init_choices& all) {
   WEIR_TRY(const auto kind, add_storage(c, network, all));
@@ -254,15 +270,9 @@ result<init_choices> choose_settings(context& c, const std::filesystem::path& da
            choose_vault(c, all.invitation.empty() && (all.makes_offers || (is_interactive(c) && network == "none")),
                         network != "none"));
   if (!all.vault.empty() && network == "none" && !c.given().has("storage")) // its pieces then suit a later network
-    chosen.insert(chosen.end(), {{"storage", "warm"}, {"warm-wait", "1d"}});
-  chosen.emplace_back("estuary-public", "token");
+    chosen.emplace_back("storage", "warm");
   if (all.invitation.empty())
-    chosen.insert(chosen.end(), {{"encrypt", "true"},
-                                 {"catalog", "true"},
-                                 {"versions", "true"},
-                                 {"keep-within", "30d"},
-                                 {"keep-monthly", "12"},
-                                 {"keep-yearly", "10"}});
+    add_default_retention(c, chosen);
   WEIR_CHECK(add_overrides(c, chosen));
   return all;
 }

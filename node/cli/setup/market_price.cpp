@@ -17,6 +17,7 @@ result<json::value> estimate_in_scratch_node(const node_options& configured, con
   options.data = folder;
   options.api = options.gateway = options.pieces = "127.0.0.1:0";
   options.require_token = true;
+  options.archive.encrypt = options.archive.catalog = false; // it stores nothing
   options.chain = configured.chain;
   options.chain_token_file = configured.chain_token_file;
   options.chain_rate = configured.chain_rate;

@@ -1,5 +1,6 @@
 #include "node/cli/setup/networks.hpp"
 
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/costs.hpp"
 #include "actors/model/warm/payer.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -67,6 +68,10 @@ const named_network* find_network(std::string_view name) {
   return found == named_networks.end() ? nullptr : found;
 }
 
+bool is_public_gateway(std::string_view url) {
+  return std::ranges::count(named_networks, url, &named_network::endpoint) > 0;
+}
+
 status show_warm_prices(context& c, const node_options& options, const named_network* expected) {
   c.note("Asking the chain for its prices.");
   const auto facts = read_endpoint(options);
@@ -75,8 +80,9 @@ status show_warm_prices(context& c, const node_options& options, const named_net
       return fail(errc::wrong_network, "The endpoint belongs to " + std::string{other.name} + ", not to "
                                            + std::string{expected->name} + ". Correct --chain or --network.");
   if (facts && facts->prices)
-    c.note(price_text(*facts->prices) + " "
-           + waiting_text(*facts->prices, std::max(options.archive.warm_wait, warm::bucket_delay)));
+    c.note(
+        price_text(*facts->prices) + " "
+        + waiting_text(*facts->prices, options.archive.warm_wait != 0 ? options.archive.warm_wait : default_warm_wait));
   else
     c.note("warning: the prices cannot be read. "
            + redact_secrets((facts ? facts->prices.error() : facts.error()).message)

@@ -18,6 +18,8 @@ inline constexpr const char* public_gateway_rate = "100";
 /// Null for any other name.
 const named_network* find_network(std::string_view name);
 
+bool is_public_gateway(std::string_view url);
+
 /// Notes the prices of warm storage at `options.chain`, or why they are unknown. It fails only if that endpoint belongs
 /// to another named network than `expected`, which may be null.
 status show_warm_prices(context& c, const node_options& options, const named_network* expected);

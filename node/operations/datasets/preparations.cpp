@@ -3,6 +3,7 @@
 
 #include "actors/datasets/piece_list_requests.hpp"
 #include "actors/datasets/replication/dataset_publisher.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/warm/dataset_storage.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "messages/types/text.hpp"

@@ -1,6 +1,7 @@
 // The node itself: its version, network, resources and configuration.
 #include "node/operations/node/info.hpp"
 
+#include "node/config/archive_settings.hpp"
 #include "node/config/cluster_policy.hpp"
 #include "node/operations/node/catalog_status.hpp"
 #include "node/support/version.hpp"
@@ -82,7 +83,8 @@ result<node_view> get(const context& c, const no_request&) {
   view.owner = c.who.owner;
   view.api_url = node.options.api_url;
   if (c.who.admin) {
-    WEIR_TRY(const auto options, options_in_force(*c.newest(), node.options));
+    WEIR_TRY(auto options, options_in_force(*c.newest(), node.options));
+    WEIR_CHECK(show_stored_settings(*c.newest(), node.actors.archive.get(), options));
     std::ranges::copy(settings_in_force(options), std::back_inserter(view.config));
   }
   return view;

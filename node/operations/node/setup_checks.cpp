@@ -244,16 +244,15 @@ setup_check check_access(const setup_facts& f) {
     return check_passed("Every request to the API needs a token.");
   return check_warning("The API needs no token, so every local process can spend the node's funds. So can every "
                        "visitor, if a proxy or a tunnel forwards to it.",
-                       "Start the node with --require-token, or behind a proxy with --tls-in-front.");
+                       "Start the node without --no-require-token, and without `require-token = false`.");
 }
 
 setup_check check_public_routes(const setup_facts& f) {
-  if (!f.options.estuary_public)
+  if (!f.options.estuary_public.value_or(false))
     return check_passed("Estuary's public routes need a token.");
-  return check_warning(
-      "Estuary's public routes show the node's totals, its wallet address and its providers to "
-      "anyone who reaches the API.",
-      "Set `estuary-public = \"token\"` in the configuration, unless a program needs them without one.");
+  return check_warning("Estuary's public routes show the node's totals, its wallet address and its providers to "
+                       "anyone who reaches the API.",
+                       "Remove `estuary-public` from the configuration, unless a program needs them without one.");
 }
 
 } // namespace
@@ -282,7 +281,7 @@ std::vector<setup_check> check_setup(const setup_facts& facts) {
   add("providers", check_providers);
   add("backup", check_backup);
   add("services", check_services);
-  if (is_on_real_network(facts))
+  if (!facts.options.is_simulated)
     add("access", check_access);
   if (needs_token(facts.options, facts.options.api))
     add("public-routes", check_public_routes);

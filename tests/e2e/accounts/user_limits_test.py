@@ -43,7 +43,7 @@ def only_the_operator_sets_limits(folder: pathlib.Path) -> None:
 
 def every_way_in_keeps_to_the_copies_and_the_storage(folder: pathlib.Path) -> None:
     write_tree(folder / "source", {"file": b"data set"})
-    with devnet_node(folder, *S3_LISTENER, "--storage", "warm", "--swarm", "/ip4/127.0.0.1/tcp/0",
+    with devnet_node(folder, *S3_LISTENER, "--storage", "warm", "--warm-wait", "5m", "--swarm", "/ip4/127.0.0.1/tcp/0",
                      "--reference-root", folder / "source") as (
             node, api, _):
         ann = create(api, "ann")

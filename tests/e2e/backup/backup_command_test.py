@@ -59,7 +59,7 @@ def a_backup_takes_over_nothing_by_accident(folder: pathlib.Path) -> None:
 
 def status_waits_for_the_first_run(folder: pathlib.Path) -> None:
     write_tree(folder / "docs", {f"{number}/file": b"%d" % number for number in range(300)})
-    with devnet_node(folder, "--storage", "warm") as (_, api, _):
+    with devnet_node(folder, "--storage", "warm", "--warm-wait", "5m") as (_, api, _):
         Site(api).deposit()
         weir(api, "backup", folder / "docs")
         [status] = weir(api, "status", "docs", "--wait")

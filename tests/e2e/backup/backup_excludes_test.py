@@ -92,7 +92,7 @@ def an_ignore_file_is_read_for_each_run(folder: pathlib.Path) -> None:
 def verify_lists_excluded_paths_apart(folder: pathlib.Path) -> None:
     home = folder / "ann"
     write_tree(home, {"code/letter": b"l", "code/a.iso": b"i", "Downloads/1": b"1", "Downloads/2": b"2", ".cache/x": b"x"})
-    with devnet_node(folder, "--storage", "warm") as (_, api, _):
+    with devnet_node(folder, "--storage", "warm", "--warm-wait", "5m") as (_, api, _):
         Site(api).deposit()
         back_up(api, home, "--exclude", home / "Downloads", "--exclude", "/code/*.iso")
         weir(api, "status", "ann", "--wait")

@@ -43,7 +43,7 @@ def a_leader_that_loses_its_chain_hands_over(folder: pathlib.Path) -> None:
 
 
 def a_leader_that_cannot_read_the_contracts_hands_over(folder: pathlib.Path) -> None:
-    with Cluster(folder, 0, *QUICK, "--storage", "warm") as cluster:
+    with Cluster(folder, 0, *QUICK, "--storage", "warm", "--warm-wait", "5m") as cluster:
         rpc, proxy = cluster.options[-1], ContractProxy(cluster)
         a = cluster.add()
         cluster.options[-1] = rpc

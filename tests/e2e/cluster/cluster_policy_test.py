@@ -56,7 +56,7 @@ def a_new_leader_follows_the_policy_and_its_changes(folder: pathlib.Path) -> Non
 
 def a_new_leader_deposits_what_arrives(folder: pathlib.Path) -> None:
     with Cluster(folder, 0) as cluster:
-        a, b = cluster.add("--storage", "warm", "--auto-deposit"), cluster.add()
+        a, b = cluster.add("--storage", "warm", "--warm-wait", "5m", "--auto-deposit"), cluster.add()
         cluster.fund()
         weir(a.api, "cluster", "policy", "set", "warm-budget", "5USDFC")
         hand_over(cluster, b)

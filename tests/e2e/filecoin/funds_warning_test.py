@@ -9,7 +9,7 @@ from support.polling import eventually
 from support.recovery.steps import refusal, seed_words
 from support.values import Json, data_of
 from support.warm.devnet import WarmDevnet
-from support.warm.site import DAY, WARM, Site, funded_site, warm_site
+from support.warm.site import DAY, DEFAULT_WARM, WARM, Site, funded_site, warm_site
 
 TOKEN = 10**18
 
@@ -123,7 +123,7 @@ def status_and_warm_keep_the_data_equally_long(folder: pathlib.Path) -> None:
 
 def the_views_of_a_home_node_speak_of_its_own_state(folder: pathlib.Path) -> None:
     write_tree(folder / "home", {"old": data_of("old", 300_000)})
-    with Cluster(folder, 0, *WARM, "--catalog", "--encrypt", "--warm-wait", "1d") as cluster:
+    with Cluster(folder, 0, *DEFAULT_WARM, "--catalog", "--encrypt") as cluster:
         site = funded_site(cluster)
         weir(site.api, "sync", folder / "home", "home")
         site.until(lambda: weir(site.api, "bucket", "flush") and site.api.get("/api/v1/status")["verdict"] == "safe", "the backup")

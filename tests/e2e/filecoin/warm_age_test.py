@@ -7,7 +7,7 @@ import urllib.request
 from support.harness import DEADLINE, Api, check, run_tests, weir
 from support.values import Json, data_of
 from support.warm.days import Days, real_network
-from support.warm.site import DAY, WARM, Site, warm_site
+from support.warm.site import DAY, DEFAULT_WARM, Site, warm_site
 
 MICRO = 10**12
 
@@ -45,7 +45,7 @@ def changes_since(api: Api, revision: int) -> list[Json]:
 
 def proofs_and_checks_advance_without_writing_the_deals(folder: pathlib.Path) -> None:
     with real_network(folder) as cluster:
-        run = Days(cluster, cluster.node("node", *WARM, "--warm-wait", "1d").restart())
+        run = Days(cluster, cluster.node("node", *DEFAULT_WARM).restart())
         api, (content, _) = run.site.api, store_pair(run, "a", 2000)
 
         def await_dates(after: int) -> None:
@@ -64,7 +64,7 @@ def proofs_and_checks_advance_without_writing_the_deals(folder: pathlib.Path) ->
 def small_sparse_pieces_wait_for_each_other_and_share_a_piece(folder: pathlib.Path) -> None:
     """A year's rent of 200 kB is less than the fees of repacking. That of six times as much reaches them in 77 days."""
     with real_network(folder) as cluster:
-        run = Days(cluster, cluster.node("node", *WARM, "--warm-wait", "1d").restart(), contracts="1.3.1", tibPrice="1000USDFC")
+        run = Days(cluster, cluster.node("node", *DEFAULT_WARM).restart(), contracts="1.3.1", tibPrice="1000USDFC")
         site, pairs = run.site, [store_pair(run, name, 200_000) for name in "abcdefg"]
         run.until(lambda: all(len(site.copies(kept)) == 2 for kept, _ in pairs), "the copies")
         old = {kept["id"]: site.content(kept)["pieces"] for kept, _ in pairs}

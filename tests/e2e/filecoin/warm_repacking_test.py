@@ -14,7 +14,7 @@ from support.recovery.steps import ARCHIVE_OPTIONS, lose, recover, run_recover, 
 from support.values import Json, data_of
 from support.warm.catalog import await_warm_catalog
 from support.warm.devnet import WarmDevnet
-from support.warm.site import DAY, PERIOD, WARM, Site, funded_site, rented_bytes, warm_site
+from support.warm.site import DAY, DEFAULT_WARM, PERIOD, WARM, Site, funded_site, rented_bytes, warm_site
 
 # At this price a year's rent exceeds the fee of a piece from 74 kB on, and the fees of repacking from 254 kB on.
 HIGH_PRICE, LARGE = 1000, 600_000
@@ -61,7 +61,7 @@ def small_changes_wait_until_they_are_worth_a_fee(folder: pathlib.Path) -> None:
     for wrong in ("25h", "1m"):
         weir(None, "node", "--data", folder / "unused", "--warm-wait", wrong, expect=1)
     write_tree(folder / "notes", {"a.txt": b"urgent"})
-    with devnet_node(folder, *WARM, "--warm-wait", "1d") as (_, api, _):
+    with devnet_node(folder, *DEFAULT_WARM) as (_, api, _):
         site = Site(api)
         site.deposit()
         stop_clock(site)
@@ -88,7 +88,7 @@ def small_changes_wait_until_they_are_worth_a_fee(folder: pathlib.Path) -> None:
 
 
 def plain_pieces_are_dense_and_proofs_show_no_neighbour(folder: pathlib.Path) -> None:
-    with devnet_node(folder, *WARM, "--warm-wait", "1d") as (_, api, _):
+    with devnet_node(folder, *DEFAULT_WARM) as (_, api, _):
         site = Site(api)
         site.deposit()
         stop_clock(site, 2)
@@ -116,7 +116,7 @@ def plain_pieces_are_dense_and_proofs_show_no_neighbour(folder: pathlib.Path) ->
 
 def a_recovery_lists_dense_pieces(folder: pathlib.Path) -> None:
     """One has a CAR header of many kilobytes, and the other begins with a root that could be that of an encrypted piece."""
-    with Cluster(folder, 0, *WARM, "--warm-wait", "1d") as cluster:
+    with Cluster(folder, 0, *DEFAULT_WARM) as cluster:
         site = funded_site(cluster)
         stop_clock(site, 2)
         write_tree(folder / "many", {str(i): data_of(str(i), 20) for i in range(400)})
@@ -131,7 +131,7 @@ def a_recovery_lists_dense_pieces(folder: pathlib.Path) -> None:
 
 
 def a_rehearsal_reads_past_the_spacer_of_a_dense_piece(folder: pathlib.Path) -> None:
-    with Cluster(folder, 0, *WARM, "--warm-wait", "1d") as cluster:
+    with Cluster(folder, 0, *DEFAULT_WARM) as cluster:
         site = funded_site(cluster)
         stop_clock(site, 2)
         files = [site.add(name) for name in "xy"]

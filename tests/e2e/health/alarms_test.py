@@ -147,7 +147,7 @@ def a_follower_dates_its_verdict_by_the_leader(folder: pathlib.Path) -> None:
 
 def the_screen_has_the_runs_the_bill_and_the_next_step(folder: pathlib.Path) -> None:
     with signal_rig(folder) as rig:
-        rig.node = rig.cluster.node("node", "--storage", "warm", "--encrypt").restart()
+        rig.node = rig.cluster.node("node", "--storage", "warm", "--warm-wait", "5m", "--encrypt").restart()
         site, steps = Site(rig.api, WarmDevnet(rig.cluster.control, "")), []
         write_tree(folder / "source", {"2026/a": b"a" * 5000, "2026/may/b": b"b"})
         for action in (site.deposit, lambda: rig.weir("sync", folder / "source", "photos")):

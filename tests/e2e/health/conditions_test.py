@@ -304,7 +304,7 @@ def a_folder_has_become_a_link(rig: Rig) -> Steps:
 
 @row("warm-account", "warning")
 def the_deposit_runs_low(rig: Rig) -> Steps:
-    site = Site(rig.start("--storage", "warm").api, WarmDevnet(rig.cluster.control, ""))
+    site = Site(rig.start("--storage", "warm", "--warm-wait", "5m").api, WarmDevnet(rig.cluster.control, ""))
     site.deposit()
     site.close_bucket(content := site.add("film", copies=1))
     site.await_safe(content)
@@ -315,7 +315,7 @@ def the_deposit_runs_low(rig: Rig) -> Steps:
 
 @row("deposit-blocked", "warning")
 def the_wallet_has_no_gas(rig: Rig) -> Steps:
-    site = Site(rig.start("--storage", "warm", "--auto-deposit").api, WarmDevnet(rig.cluster.control, ""))
+    site = Site(rig.start("--storage", "warm", "--warm-wait", "5m", "--auto-deposit").api, WarmDevnet(rig.cluster.control, ""))
     rig.weir("warm", "budget", "5USDFC")
     address = site.account()["ethAddress"]
     site.net.fund(address, "5USDFC")
@@ -329,7 +329,7 @@ def the_wallet_has_no_gas(rig: Rig) -> Steps:
 @row("warm-sets-unread", "serious")
 def an_upgrade_drops_the_getter_of_proofs(rig: Rig) -> Steps:
     chain = ContractProxy(rig.cluster)
-    site = Site(rig.start("--storage", "warm").api, WarmDevnet(rig.cluster.control, ""))
+    site = Site(rig.start("--storage", "warm", "--warm-wait", "5m").api, WarmDevnet(rig.cluster.control, ""))
     site.deposit()
     site.await_safe(site.add("film", copies=1))
     chain.broken = "provenPeriods"
@@ -342,7 +342,7 @@ def an_upgrade_drops_the_getter_of_proofs(rig: Rig) -> Steps:
 @row("service-failing", "serious")
 def an_upgrade_drops_the_price_list(rig: Rig) -> Steps:
     chain = ContractProxy(rig.cluster)
-    site = Site(rig.start("--storage", "warm").api, WarmDevnet(rig.cluster.control, ""))
+    site = Site(rig.start("--storage", "warm", "--warm-wait", "5m").api, WarmDevnet(rig.cluster.control, ""))
     site.deposit()
     chain.broken = "getPriceList"
     site.account()

@@ -20,7 +20,7 @@ def expect(api, status, wanted):
 def warm_storage_is_checked_only_where_it_is_used(folder):
     with devnet_node(folder) as (_, api, _):
         check(not [one for one in api.get("/api/v1/doctor")["checks"] if one["name"].startswith("warm")], "warm checks ran")
-    with devnet_node(folder, "--storage", "warm") as (_, api, watch):
+    with devnet_node(folder, "--storage", "warm", "--warm-wait", "5m") as (_, api, watch):
         expect(api, 1, {"warm-contracts": "ok", "warm-gas": "ok", "warm-funds": "failed", "warm-allowance": "failed",
                         "warm-providers": "ok"})
         weir(api, "wallet", "deposit", "10USDFC")

@@ -100,7 +100,7 @@ class WarmRun(Run):
 
 def warm_test_of(seed: int) -> Callable[[pathlib.Path], None]:
     def test(folder: pathlib.Path) -> None:
-        with Cluster(folder, 0, "--storage", "warm") as cluster:
+        with Cluster(folder, 0, "--storage", "warm", "--warm-wait", "5m") as cluster:
             WarmRun(Site(cluster, 1), seed).run()
     test.__name__ = f"warm_seed_{seed}"
     return test

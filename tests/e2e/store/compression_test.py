@@ -19,7 +19,7 @@ from support.recovery.steps import ARCHIVE_OPTIONS, lose, recover, seed_words, s
 from support.values import Json, data_of
 from support.warm.catalog import await_warm_catalog
 from support.warm.devnet import WarmDevnet
-from support.warm.site import WARM, Site, await_crash, funded_site, warm_site
+from support.warm.site import DEFAULT_WARM, WARM, Site, await_crash, funded_site, warm_site
 
 MIB = 1 << 20
 
@@ -81,7 +81,7 @@ def a_compressed_archive_survives_kills_damage_and_the_loss_of_the_node(folder: 
     files = {"orders.sql": text_of("orders", 12 * MIB), "photo": data_of("photo", 200_000)}
     files |= {f"notes/{i}": text_of(str(i), 900) for i in range(40)}
     write_tree(folder / "source", files)
-    with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS, "--warm-wait", "1d") as cluster:
+    with Cluster(folder, 0, *DEFAULT_WARM, *ARCHIVE_OPTIONS) as cluster:
         site = funded_site(cluster)
         weir(site.api, "data-reduction", "on")
         weir(site.api, "sync", folder / "source", "files")

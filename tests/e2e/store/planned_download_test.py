@@ -150,7 +150,7 @@ def a_data_set_takes_few_requests_although_a_provider_lies(folder: pathlib.Path)
 
 def encrypted_warm_copies_are_read_by_plan(folder: pathlib.Path) -> None:
     write_tree(folder / "source", random_files([str(number) for number in range(100)]) | random_files(["large"], 9 * MIB))
-    with devnet_node(folder, "--storage", "warm", "--encrypt") as (node, api, _watch):
+    with devnet_node(folder, "--storage", "warm", "--warm-wait", "5m", "--encrypt") as (node, api, _watch):
         site = Site(api)
         site.deposit()
         added = weir(api, "add", folder / "source")[-1]

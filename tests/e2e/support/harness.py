@@ -74,11 +74,17 @@ def scratch(keep_on_failure=True, existing=None):
 
 
 class Process:
-    """A child with its output in a file, and addresses that it writes when it listens."""
+    """A child with its output in a file, and addresses that it writes when it listens.
 
-    def __init__(self, name, folder, arguments, environment=None):
+    A `weir node --data DIR` without a chain requires no token here, unless a test asks for one or passes `as_typed`.
+    """
+
+    def __init__(self, name, folder, arguments, environment=None, *, as_typed=False):
         self.name, self.folder = name, folder
         self.arguments = [str(WEIR), *map(str, arguments)]
+        deciding = {"--devnet", "--chain", "--require-token", "--no-require-token", "--tls-in-front"}
+        if not as_typed and self.arguments[1:2] == ["node"] and "--data" in self.arguments and deciding.isdisjoint(self.arguments):
+            self.arguments.append("--no-require-token")
         self.environment = dict(os.environ, **(environment or {}))
         self.log = folder.parent / f"{folder.name}.log"
         self.child = None

@@ -214,6 +214,8 @@ TEST(config, a_member_name_is_not_taken_for_the_position_of_an_error) {
 
 TEST(config, behind_a_proxy_loopback_needs_tokens_too) {
   node_options o;
+  EXPECT_TRUE(needs_token(o, "127.0.0.1:0"));
+  o.is_simulated = true;
   EXPECT_FALSE(needs_token(o, "127.0.0.1:0"));
   EXPECT_TRUE(needs_token(o, "0.0.0.0:0"));
   o.tls_in_front = true;

@@ -13,6 +13,8 @@ running_node::running_node(const std::filesystem::path& data, const std::functio
   options.api = options.gateway = options.pieces = "127.0.0.1:0";
   options.log_level = "off";
   configure(options);
+  if (!options.require_token && !options.devnet) // the tests of access ask for one
+    options.require_token = false;
   auto started = runtime::start(options);
   EXPECT_TRUE(started) << to_string(started.error());
   if (started)

@@ -47,6 +47,7 @@ TEST(a_start, without_an_answer_of_the_chain_does_not_say_that_there_is_none) {
   test::temp_dir dir;
   auto options = on_free_ports(dir / "data");
   options.chain = "http://127.0.0.1:1/rpc/v1";
+  options.require_token = false;
   auto network = [&] {
     auto node = runtime::start(options);
     EXPECT_TRUE(node) << to_string(node.error());

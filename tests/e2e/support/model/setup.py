@@ -37,6 +37,10 @@ class Setup:
         return Setup(source.sample(storages, len(storages)), source.random() < 0.6, source.choice((0.3, 0.6, 2, 2)))
 
 
+# `weir init` stores these defaults in its data folder. Another folder on the devnet would be a demo without them.
+STORED_BY_INIT = {"encrypt": True, "catalog": True, "keep-within": "30d", "keep-monthly": 12, "keep-yearly": 10, "warm-wait": "1d"}
+
+
 def run_init(folder: pathlib.Path, data: pathlib.Path, *options: str) -> tuple[Json, Json]:
     """Runs `weir init` with its configuration in `folder`. Returns its answer, and the settings that all nodes can share."""
     done = subprocess.run([WEIR, "init", "--data", data, "--json", *options], env={**os.environ, "XDG_CONFIG_HOME": str(folder)},
@@ -44,7 +48,7 @@ def run_init(folder: pathlib.Path, data: pathlib.Path, *options: str) -> tuple[J
     check(done.returncode == 0, f"weir init failed: {done.stderr!r}")
     made = json.loads(done.stdout)
     settings = tomllib.loads(pathlib.Path(made["config"]).read_text())
-    return made, {name: value for name, value in settings.items() if name not in ("data", "chain")}
+    return made, STORED_BY_INIT | {name: value for name, value in settings.items() if name not in ("data", "chain")}
 
 
 def as_options(settings: Json) -> list[str]:

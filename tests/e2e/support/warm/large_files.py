@@ -17,7 +17,7 @@ from support.values import Json
 from support.warm.days import Days, real_network
 
 NAME = "files"
-OPTIONS = ("--encrypt", "--storage", "warm", "--data-reduction")
+OPTIONS = ("--encrypt", "--storage", "warm", "--warm-wait", "5m", "--data-reduction")
 
 
 def digest_of(data: bytes) -> bytes:

@@ -15,7 +15,8 @@ from support.values import Json, data_of
 from support.warm.devnet import WarmDevnet
 
 DAY, PERIOD = 2880, 240
-WARM = ("--storage", "warm")
+DEFAULT_WARM = ("--storage", "warm")  # small changes wait for a day
+WARM = (*DEFAULT_WARM, "--warm-wait", "5m")
 
 
 class Site:
@@ -90,7 +91,8 @@ def warm_site(folder: pathlib.Path, amount: str = "10USDFC", *options: object) -
     """The node's public URL is a port that refuses every connection, so no provider can reach its piece listener."""
     with socket.socket() as closed:
         closed.bind(("127.0.0.1", 0))
-        with devnet_node(folder, *WARM, *options, "--public-url", f"http://127.0.0.1:{closed.getsockname()[1]}") as (_, api, _):
+        storage = DEFAULT_WARM if "--warm-wait" in options else WARM
+        with devnet_node(folder, *storage, *options, "--public-url", f"http://127.0.0.1:{closed.getsockname()[1]}") as (_, api, _):
             site = Site(api)
             site.deposit(amount)
             api.post("/api/v1/wallets/seed/show", {"yes": True})  # or nothing that is encrypted is offloaded

@@ -1,4 +1,4 @@
-#include "node/config/spending_limits.hpp"
+#include "node/config/recovered_settings.hpp"
 
 #include "actors/model/encryption/archive_records.hpp"
 #include "messages/support/log.hpp"
@@ -11,6 +11,9 @@ namespace weir {
 namespace {
 
 constexpr auto scheduler_limit_names = std::to_array<std::string_view>({"max-price", "selector", "miners"});
+/// Only a node that is alone records these.
+constexpr auto recovered_member_names = std::to_array<std::string_view>(
+    {"keep-free", "min-free", "offload-early", "heartbeat", "heartbeat-interval", "alert-url"});
 
 /// The NAME of `schedulers.NAME.KEY`; empty for any other setting.
 std::string scheduler_of_setting(std::string_view name) {
@@ -22,15 +25,15 @@ std::string scheduler_of_setting(std::string_view name) {
 
 } // namespace
 
-void note_spending_limit(node_options& options, std::string_view name, const std::string& value) {
+void note_recovered_setting(node_options& options, std::string_view name, const std::string& value) {
   const bool is_limit = scheduler_of_setting(name).empty()
                             ? scope_of(name) == setting_scope::policy
                             : std::ranges::count(scheduler_limit_names, name.substr(name.rfind('.') + 1)) > 0;
-  if (is_limit)
+  if (is_limit || std::ranges::count(recovered_member_names, name) > 0)
     options.archive.limits[std::string{name}] = value;
 }
 
-status apply_inherited_limits(const records::reader& state, node_options& options) {
+status apply_recovered_settings(const records::reader& state, node_options& options) {
   WEIR_TRY(const auto stored, state.find<archive_settings>(archive_settings::key));
   if (!stored)
     return {};
@@ -43,10 +46,14 @@ status apply_inherited_limits(const records::reader& state, node_options& option
         || (!scheduler.empty() && scheduler != default_scheduler && !options.schedulers.contains(scheduler)))
       continue;
     WEIR_CHECK(apply_setting(options, limit.name, limit.value));
-    spdlog::info("{} is {}, as before the recovery", limit.name, limit.value);
+    spdlog::info("{} is {}, as before the recovery", limit.name, shown_setting(limit.name, limit.value));
   }
   options.archive.limits = configured;
   return {};
+}
+
+std::string shown_setting(std::string_view name, const std::string& value) {
+  return (name == "heartbeat" || name == "alert-url") && value != "none" ? "(hidden)" : value;
 }
 
 } // namespace weir
