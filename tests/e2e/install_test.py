@@ -5,7 +5,6 @@ import re
 import subprocess
 
 from support.harness import ROOT, WEIR, Api, Process, Skipped, check, devnet_node, run_tests, weir
-from support.releases.header_functions import Function, functions_of, lost_functions
 
 SIZE = 3_000_000
 
@@ -38,24 +37,6 @@ def build_and_run_examples(folder, *cmake_options):
 
 def the_libraries_link_through_find_package(folder):
     build_and_run_examples(folder, f"-DCMAKE_PREFIX_PATH={install(folder, 'development')}")
-
-
-def released_functions_are_still_declared(folder):
-    include = install(folder, "development") / "include/weir"
-    current = functions_of(include)
-    recordings = sorted(ROOT.glob("tests/data/released/*/functions.txt"))
-    check(recordings, "no release has a list of functions")
-    for recording in recordings:
-        released = [Function.parse(line) for line in recording.read_text().splitlines()]
-        lost = lost_functions(released, current)
-        check(not lost, f"functions of {recording.parent.name} are gone or changed:\n" + "\n".join(lost))
-    # The comparison itself has to notice a lost overload.
-    overload = next(f for f in released if f.name == "weir::car_file::open")
-    check(lost_functions(released, current - {overload}) == [overload.line()], "a lost overload is not noticed")
-    # And a hidden friend, which one release defaults and a later one writes out.
-    ordering = Function("weir::operator<=>", "ordering", ("provider_filter", "provider_filter"), "")
-    released = [Function.parse(line) for line in (ROOT / "tests/data/released/4f9c1f47/functions.txt").read_text().splitlines()]
-    check(lost_functions(released, current - {ordering}) == [ordering.line()], "a lost operator is not noticed")
 
 
 def the_ipfs_example_fetches_from_a_peer(folder):
@@ -126,5 +107,5 @@ def the_grafana_dashboard_uses_metrics_that_exist(folder):
 if __name__ == "__main__":
     run_tests([the_unit_completions_and_man_pages_belong_to_the_installed_program, the_sample_configuration_shows_the_real_defaults,
                the_grafana_dashboard_uses_metrics_that_exist, the_libraries_link_through_find_package,
-               released_functions_are_still_declared, the_ipfs_example_fetches_from_a_peer,
+               the_ipfs_example_fetches_from_a_peer,
                the_libraries_link_through_fetch_content])

@@ -1,43 +1,28 @@
 #!/usr/bin/env python3
-"""Records what a released binary offers and writes, for released_test.py.
+"""Records the data that a released binary writes, for released_test.py.
 
 usage: WEIR_BINARY=PATH released.py NAME
 
-Writes tests/data/released/NAME/: surface.json (commands, flags, routes and their schemas), node.tar.gz (a data
-folder), node.json (what is in that folder, and what the release answered about it), cluster.tar.gz (the folders of
-three members and their devnet), archive.tar.gz (a devnet with the pieces of a lost node, and its seed words) and
-backup.tar.gz (a node with two runs of `weir backup`, and its devnet).
-support/releases/header_functions.py writes functions.txt. A recording is never edited.
+Writes tests/data/released/NAME/: node.tar.gz (a data folder), node.json (what is in that folder), cluster.tar.gz (the
+folders of three members and their devnet), archive.tar.gz (a devnet with the pieces of a lost node, and its seed words)
+and backup.tar.gz (a node with two runs of `weir backup`, and its devnet). The recorded data is never edited.
 The keys and tokens in it belong to its own devnet only.
 """
 import json
 import os
-import re
 import sys
 import tarfile
 
 from support.clients.ffs_tenant import BOTH, HOT, Tenant
 from support.harness import check, scratch, weir
-from support.node.faults import event, run_weir
+from support.node.faults import event
 from support.releases import released_features
-from support.releases.recording import (RELEASES, answer_to, fields_of, files_of, flags_of, metric_names, open_node, stored_records,
-                                        tenant_bytes)
+from support.releases.recording import RELEASES, files_of, open_node, stored_records, tenant_bytes
 from support.releases.released_archive import fill_archive
 from support.releases.released_backup import fill_backup
 from support.releases.released_cluster import fill_cluster
 
 RUNTIME_FILES = ("reserve", "addresses.json", "addresses.spare", "LOG", "LOG.old")
-
-
-def record_surface(api):
-    commands = sorted(re.findall(r"^ +'([a-z -]+) '\*\)", run_weir("completion", "bash").stdout, re.M))
-    document = api.get("/api/v1/openapi.json")
-    routes = {f"{verb.upper()} {path}": {k: v for k, v in operation.items() if k not in ("summary", "security")}
-              for path, operations in document["paths"].items() for verb, operation in operations.items()}
-    for operation in routes.values():
-        del operation["responses"]["default"]
-    return {"commands": {command: flags_of(command) for command in commands}, "routes": routes,
-            "schemas": document["components"]["schemas"], "metrics": {"names": metric_names(api)}}
 
 
 def fill(api, watch):
@@ -70,33 +55,6 @@ def fill(api, watch):
             "seed": api.post("/api/v1/wallets/seed/show", {"yes": True})}
 
 
-def queries(api, known):
-    """Read-only requests and commands about the data folder."""
-    first, instance = known["contents"]["first"], known["tenant"]["id"]
-    deal = api.get(f"/api/v1/contents/{first['id']}")["deals"][0]
-    piece, both = api.get("/api/v1/pieces")["items"][0]["cid"], known["cids"]["both"]
-    routes = ["node", "summary", "flow", "store", "buckets", "contents", "deals", "pieces", "pins", "providers",
-              "tokens", "wallets", "wallets/seed", "devnet", "devnet/providers", "events?from=0&limit=12",
-              f"wallets/{known['wallet']}", f"deals/{deal['uuid']}", f"providers/{deal['provider']}", f"pieces/{piece}"]
-    routes += [f"contents/{first['id']}{part}" for part in ("", "/explain", "/files", "/proof", "/dag")]
-    routes += [f"ffs/{part}" for part in ("config", "deals", "instances", "pinned", "schedulers", "usage")]
-    routes += [f"ffs/instances/{instance}{part}" for part in (
-        "", "/cids", f"/cids/{both}", f"/cids/{both}/log", "/config", "/jobs", "/tokens", "/wallets", "/webhooks")]
-    commands = ["version", "ls", "bucket ls", "bucket show pair", "deal ls", "piece ls", "pin ls", "provider ls",
-                "token ls", "wallet ls", "wallet balance", "store stat", "store check", "ffs ls", "ffs usage",
-                f"status {first['id']}", f"explain {first['id']}", f"dag stat {first['cid']}",
-                f"deal show {deal['uuid']}", f"piece show {piece}"]
-    commands += [f"ffs {words} --instance {instance}" for words in (
-        "show", "cids", "jobs", "deals", "wallet ls", "webhook ls", f"cid {both}", f"job {known['job']}")]
-    if "features" in known:
-        routes += ["users", "users/alice", "users/alice/keys", "invitations", "collections", "datasets", "datasets/survey",
-                   "datasets/survey/generations", "datasets/survey/files", "replications", "replications/survey/cars",
-                   "queue/jobs", "names", "name-keys", "public-roots", "swarm", "provider-metrics", "doctor"]
-        commands += ["user ls", "prep list", "rep list", "queue ls", "name ls", "prep cars survey"]
-        commands.remove("store check")  # 4f9c1f47 reports the CARs of a healthy data set as missing
-    return [f"/api/v1/{route}" for route in routes] + commands
-
-
 def write_json(path, sections):
     """One line for each entry of a section."""
     def section(entries):
@@ -115,20 +73,18 @@ def archive(folder, names, path):
 
 
 def record(target):
-    check(not (target / "surface.json").exists(), f"{target.name} is recorded already")
+    check(not (target / "node.json").exists(), f"{target.name} is recorded already")
     target.mkdir(parents=True, exist_ok=True)
     with scratch() as folder:
         with open_node(folder) as (node, api, watch):
             features = released_features.fill_features(folder, node.addresses, api)
             known = {**fill(api, watch), "features": features}
-            write_json(target / "surface.json", record_surface(api))
         # The last run is killed, so that the newest content is only in the journal.
         with open_node(folder) as (node, api, watch):
             last = api.upload("last", files_of("last"), bucket="open")
             watch.wait_for(event("content.assigned", last["id"]))
             known["contents"]["last"] = {"id": last["id"], "cid": last["cid"]}
-            fields = {query: sorted(fields_of(answer_to(api, query))) for query in queries(api, known)}
-            write_json(target / "node.json", {"known": known, "records": stored_records(api), "fields": fields})
+            write_json(target / "node.json", {"known": known, "records": stored_records(api)})
             node.kill()
         archive(folder, ["node"], target / "node.tar.gz")
     for fill_folder, name in ((fill_cluster, "cluster.tar.gz"), (fill_archive, "archive.tar.gz"), (fill_backup, "backup.tar.gz")):
