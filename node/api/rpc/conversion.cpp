@@ -43,18 +43,7 @@ bool is_absent(capnp::DynamicStruct::Reader from, capnp::StructSchema::Field wir
 /// The member of a struct of settings that names the later members whose default the sender means.
 constexpr const char* reset_member = "reset";
 
-/// Whether the sender can set `storage` but not `reset`. The C++ client with that schema cannot set either, and it
-/// differs from other senders only in that it fills in every list and text.
-bool knows_storage_without_reset(capnp::AnyStruct::Reader cold) {
-  constexpr unsigned pointers_before_reset = 5;
-  auto pointers = cold.getPointerSection();
-  bool has_null = false;
-  for (const auto pointer : pointers)
-    has_null = has_null || pointer.isNull();
-  return pointers.size() == pointers_before_reset && has_null;
-}
-
-/// A client that edits a copy of this struct sends `reset` back even if its schema lacks it. An `inherit` in that copy
+/// A client that edits a copy of this struct sends `reset` back. An `inherit` in that copy
 /// can only be the client's own choice.
 void allow_reset_of_storage(wire::ColdConfig::Builder cold) {
   if (cold.getStorage() != wire::Storage::INHERIT)
@@ -67,12 +56,8 @@ std::size_t known_member_count(capnp::DynamicStruct::Reader from) {
   // `encryption` fills a gap in the first release's 64 bytes, so only a larger struct proves that it is known.
   constexpr std::size_t first_cold_config_bytes = 64;
   const auto id = from.getSchema().getProto().getId();
-  if (id == capnp::typeId<wire::ColdConfig>()) {
-    const auto cold = from.as<capnp::AnyStruct>();
-    if (cold.getDataSection().size() <= first_cold_config_bytes)
-      return 18;
-    return knows_storage_without_reset(cold) ? 20 : 19;
-  }
+  if (id == capnp::typeId<wire::ColdConfig>())
+    return from.as<capnp::AnyStruct>().getDataSection().size() <= first_cold_config_bytes ? 18 : 19;
   if (id == capnp::typeId<wire::HotConfig>())
     return 4;
   if (id == capnp::typeId<wire::CidConfig>() || id == capnp::typeId<wire::Quota>())

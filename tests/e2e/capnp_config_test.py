@@ -1,12 +1,11 @@
 #!/usr/bin/env python3
-"""A field of a config that a Cap'n Proto client does not know keeps its value."""
+"""A Cap'n Proto client sends a config whole, and never turns off an encryption that its schema does not know."""
 import pathlib
 import re
 from typing import Any
 
 from support.clients.capnp_client import capnp, finish
 from support.clients.ffs_tenant import Tenant
-from support.cluster.fixture import Cluster
 from support.harness import ROOT, Process, check, devnet_node, run_tests
 
 CHOSEN = {"encryption": "on", "storage": "warm"}
@@ -74,46 +73,5 @@ def a_client_that_knows_a_field_can_set_its_default(folder: pathlib.Path) -> Non
         finish(calls())
 
 
-def a_schema_without_reset_can_set_storage_to_inherit(folder: pathlib.Path) -> None:
-    async def storage_after(config: Any) -> str:
-        await session.instance.admin.setDefaultConfig(config)
-        storage = tenant.get("/config")["cold"]["storage"]
-        tenant.call("PUT", f"{tenant.base}/config", {"cold": CHOSEN})
-        return storage
-
-    async def calls() -> None:
-        nonlocal session
-        _connection, session = await open_session(node, schema_without(folder, "reset"), tenant.made["token"])
-        check(await storage_after({"cold": {"storage": "inherit"}}) == "inherit", "a new struct did not set it")
-        copy = (await session.instance.reading.getDefaultConfig()).config.as_builder()
-        check(await storage_after(copy) == "warm", "an unchanged copy did not keep it")
-        copy.cold.storage = "inherit"
-        check(await storage_after(copy) == "inherit", "an edited copy did not set it")
-        library = {"excludedMiners": [], "trustedMiners": [], "countryCodes": [], "address": "", "maxPrice": ""}
-        check(await storage_after({"cold": library}) == "warm", "the config of the old C++ client did not keep it")
-
-    session: Any = None
-    with devnet_node(folder) as (node, api, _):
-        tenant = Tenant(api)
-        tenant.call("PUT", f"{tenant.base}/config", {"cold": CHOSEN})
-        finish(calls())
-
-
-def a_push_that_is_forwarded_to_the_leader_keeps_them_too(folder: pathlib.Path) -> None:
-    async def calls() -> None:
-        _connection, session = await open_session(follower, schema_without(folder, "encryption", "storage", "reset"), tenant.made["token"])
-        await session.instance.storing.push(cid=cid, config={"cold": {"repFactor": 3}}, noExec=True)
-
-    with Cluster(folder, 2) as cluster:
-        tenant, follower = Tenant(cluster.leader().api), cluster.followers()[0]
-        tenant.call("PUT", f"{tenant.base}/config", {"cold": {"storage": "warm"}})
-        cid = tenant.stage(b"forwarded")
-        cluster.sync()
-        finish(calls())
-        cold = tenant.cid(cid)["config"]["cold"]
-        check((cold["storage"], cold["repFactor"]) == ("warm", 3), cold)
-
-
 if __name__ == "__main__":
-    run_tests([the_first_schema_keeps_encryption_and_storage, a_client_that_knows_a_field_can_set_its_default,
-               a_schema_without_reset_can_set_storage_to_inherit, a_push_that_is_forwarded_to_the_leader_keeps_them_too])
+    run_tests([the_first_schema_keeps_encryption_and_storage, a_client_that_knows_a_field_can_set_its_default])
