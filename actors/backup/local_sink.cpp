@@ -107,7 +107,6 @@ task<nothing> local_sink::open(folder_sync::plan_options& options) {
   WEIR_TRY(const auto policy, collections::policy_of(*state, into_.id));
   options.keeps_versions = policy.versioning == versioning_state::on;
   WEIR_TRY(options.mount_points, collections::mount_points_of(*state, into_.id, origin_));
-  WEIR_TRY(options.has_attributes, records::groups_available(*state)); // both came with the same feature level
   options_ = options;
   // Examining a set costs about as much as examining the contents of eight entries.
   may_need_sources_ = repair::may_need_sources(*state, into_.owner, 16 + into_.entries / 8).value_or(true);
@@ -119,7 +118,7 @@ task<nothing> local_sink::open(folder_sync::plan_options& options) {
 }
 
 task<nothing> local_sink::begin_run() {
-  if (number_ != 0 || !options_.has_attributes)
+  if (number_ != 0)
     return nothing{};
   const collections::begin_run_request request{{into_.id.value},
                                                origin_,

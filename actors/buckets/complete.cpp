@@ -25,8 +25,8 @@ result<bool> waits_in(const bucket_id& id, const records::reader& state, const c
   return c.bucket == id ? awaits_packing(state, c) : result<bool>{false};
 }
 
-/// Writes placements and contents. For the members of a batch it leaves out the index rows, which the store derives
-/// wherever there are groups, and the search for an earlier placement: the content's precondition excludes one.
+/// Writes placements and contents. For the members of a batch it leaves out the index rows, which the store derives,
+/// and the search for an earlier placement: the content's precondition excludes one.
 class placement_writer {
 public:
   placement_writer(const records::reader& state, transaction_builder& t) : state_{state}, t_{t} {}
@@ -53,7 +53,7 @@ public:
 
 private:
   status examine_group() {
-    WEIR_TRY(is_batch_, group_.value.empty() ? result<bool>{false} : records::groups_available(state_));
+    is_batch_ = !group_.value.empty();
     if (!is_batch_)
       return {};
     WEIR_TRY(const auto record, state_.get<records::content_group>(group_));

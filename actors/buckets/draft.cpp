@@ -205,8 +205,7 @@ result<content> bucket_draft::add_to(draft& d, content c, std::uint64_t count, s
   d.is_warm = c.providers.is_warm();
   c.providers = combine(d.after.providers, std::move(c.providers));
   WEIR_TRY(const bool encrypt, should_encrypt(state_, set_.archive, c, d.after.encryption));
-  // If the cluster cannot store the decision yet, the processor holds the bucket back until it can.
-  if (encrypt && check_encryption_available(state_, set_.archive))
+  if (encrypt)
     c.encryption = encryption_choice::on;
   if (c.state < content_state::packed) // else the deals of its old piece keep it where it is
     reach(c, content_state::in_bucket, set_.now, set_.time);

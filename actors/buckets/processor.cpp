@@ -45,8 +45,6 @@ result<bucket_survey> survey_bucket(const records::reader& state, const archive_
     const bool is_undecided = encrypts && set.sample.encryption == encryption_choice::inherit;
     return is_undecided ? find_unmarked(state, set, found.unmarked) : status{};
   }));
-  if (!found.unmarked.empty())
-    WEIR_CHECK(check_encryption_available(state, archive));
   found.groups = groups.take();
   return found;
 }

@@ -16,12 +16,6 @@ namespace {
 
 constexpr std::string_view pin_label = "collection ";
 
-/// The commit would be refused too, but together with the edits of other callers.
-status check_collection_choice(const request_context& c, encryption_choice choice) {
-  return choice == encryption_choice::inherit ? status{}
-                                              : check_encryption_available(*c.newest(), c.env().archive.get());
-}
-
 /// Returns the policy of a new collection. An append-only key gets versions, and chooses nothing that would weaken what
 /// other keys write there later.
 result<policy_change> initial_policy(const caller& who, const create_request& q) {
@@ -48,9 +42,7 @@ task<collection_view> on_create(const request_context& c, const create_request& 
     return fail(errc::already_exists, "The granted collection exists already.", q.name);
   collection made{collection_id{c.env().world.uuid()}, c.who.owner, q.name, q.description, c.now()};
   made.encryption = q.encryption;
-  WEIR_CHECK(check_collection_choice(c, made.encryption));
   made.storage = q.storage;
-  WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.env().archive.get(), q.storage));
   WEIR_CHECK(accounts::check_placement(*c.newest(), made.owner, 0, q.storage));
   auto build = [made, &q, &who = c.who](const records::reader& r, const change_time&,
                                         collection_view& out) -> result<transaction_builder> {
@@ -122,8 +114,6 @@ status check_may_change_storage(const request_context& c, const collection& targ
 task<collection_view> on_change(const request_context& c, const change_request& q) {
   WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
   WEIR_CO_CHECK(check_may_change_storage(c, found, q));
-  WEIR_CO_CHECK(check_collection_choice(c, q.encryption.value_or(encryption_choice::inherit)));
-  WEIR_CO_CHECK(warm::check_storage_choice(*c.newest(), c.env().archive.get(), q.storage.value_or(storage_choice{})));
   auto apply = [&q](collection& changed) {
     changed.encryption = q.encryption.value_or(changed.encryption);
     changed.storage = q.storage.value_or(changed.storage);

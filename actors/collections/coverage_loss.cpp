@@ -128,14 +128,6 @@ bool add_new(std::vector<std::string>& to, const std::vector<std::string>& folde
 
 } // namespace coverage_rules
 
-result<bool> has_coverage_marks(const records::reader& state, const archive_context* archive) {
-  constexpr std::uint64_t first_level = 9;
-  if (archive == nullptr || archive->feature_level == nullptr)
-    return true;
-  WEIR_TRY(const auto level, archive->feature_level(state));
-  return level >= first_level;
-}
-
 result<coverage_survey> survey_coverage(const records::reader& state, const collection_id& id,
                                         const end_run_request& ending) {
   using coverage_rules::comparison;

@@ -8,10 +8,6 @@
 
 namespace weir::collections {
 
-/// Whether `run_marks` can hold the recoverable run and a loss. Not in a cluster with older members. `archive` may be
-/// null.
-result<bool> has_coverage_marks(const records::reader& state, const archive_context* archive);
-
 /// What the collection lacks now of the files that a run left. A file whose bytes are at any path is not gone.
 struct run_comparison {
   std::uint64_t run = 0;

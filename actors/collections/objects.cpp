@@ -72,7 +72,7 @@ status inherit_settings(const domain& d, const records::reader& state, const col
   policy.providers.storage = is_warm ? storage_choice::warm : storage;
   made.copies = limits.cap(copies_for(policy));
   made.providers = std::move(policy.providers);
-  return check_choice_available(state, d.archive.get(), made.encryption);
+  return {};
 }
 
 namespace {

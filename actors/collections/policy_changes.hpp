@@ -5,7 +5,7 @@
 
 namespace weir::collections {
 
-/// Writes no record for a policy that has only defaults, so that a cluster at feature level 1 can commit it.
+/// Writes no record for a policy that has only defaults.
 result<transaction_builder> change_policy(const records::reader& state, const caller& who, const collection& target,
                                           const policy_change& change, bool is_new);
 /// Gives a new collection the node's default.

@@ -123,9 +123,6 @@ task<run_view> on_begin_run(const request_context& c, const begin_run_request& q
       [&c, &q, key](const records::reader& state, run_view& out) -> result<transaction_builder> {
         WEIR_TRY(const auto parent, find_collection(c.who, state, q.id));
         WEIR_CHECK(check_may_write(c.who, state, parent.id));
-        WEIR_TRY(const bool has_table, records::groups_available(state)); // both came with the same feature level
-        if (!has_table)
-          return fail(errc::unsupported, "Runs are recorded once all members of the cluster are upgraded.");
         WEIR_TRY(const auto runs, runs_of(state, parent.id));
         if (!q.key.empty())
           c.env().job_progress->note_heartbeat(parent.id.value, key);
@@ -223,13 +220,11 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& given
   for (auto& folder : q.mounted_folders)
     folder = run_text(folder);
   WEIR_CO_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
-  WEIR_CO_TRY(const bool has_marks, has_coverage_marks(*c.newest(), c.env().archive.get()));
   const bool is_own = !credentials::grant_use_of(c.who);
   if (is_own)
     WEIR_AWAIT_CHECK(correct_future_dates(c, parent.id, q.run));
   std::optional<coverage_survey> survey;
-  if (is_own && has_marks && q.is_backup && q.outcome.problem.empty()
-      && q.reached_end.value_or(q.outcome.failed == 0)) {
+  if (is_own && q.is_backup && q.outcome.problem.empty() && q.reached_end.value_or(q.outcome.failed == 0)) {
     const auto read = [state = c.newest(), id = parent.id, q] { return survey_coverage(*state, id, q); };
     WEIR_AWAIT(survey, c.run_blocking(pool_lane::read, read));
   }

@@ -40,7 +40,6 @@ struct last_runs {
   void describe(schema::builder& f);
 };
 
-/// errc::unsupported in a cluster that has members of an earlier release.
 struct begin_run_request : collection_request {
   using response = run_view;
   sync_origin origin{};

@@ -99,10 +99,9 @@ void new_dataset_request::describe(schema::builder& f) {
     "Whether providers and exports get only ciphertext. The default is the node's setting, unless the data set is "
     "public.");
   f("owner", wanted.owner, "The user who gets the data set. The default is the caller.");
-  f("storage", options.storage, "The kind of its copies. The default is the node's setting.").since(9);
-  f("exclude", options.exclude, "Leave out the paths that match these patterns, also in rescans.").since(9);
-  f("ignoreCtime", options.ignores_ctime, "Let rescans take a file with the same size and mtime as unchanged.")
-      .since(9);
+  f("storage", options.storage, "The kind of its copies. The default is the node's setting.");
+  f("exclude", options.exclude, "Leave out the paths that match these patterns, also in rescans.");
+  f("ignoreCtime", options.ignores_ctime, "Let rescans take a file with the same size and mtime as unchanged.");
 }
 
 } // namespace weir::datasets

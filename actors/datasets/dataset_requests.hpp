@@ -73,10 +73,9 @@ struct rescan_dataset_request : dataset_request {
       "the source still has them.");
     f("delete", drops_vanished, "Drop the paths that the source no longer has from the new index. Their CARs stay.");
     f("allowEmpty", allow_empty, "Let `delete` mirror a folder that has no files left.");
-    f("exclude", exclude, "From now on, leave out the paths that match these patterns. They replace the saved ones.")
-        .since(9);
-    f("deleteExcluded", deletes_excluded, "From now on, let `delete` also drop the paths that are excluded.").since(9);
-    f("ignoreCtime", ignores_ctime, "From now on, take a file with the same size and mtime as unchanged.").since(9);
+    f("exclude", exclude, "From now on, leave out the paths that match these patterns. They replace the saved ones.");
+    f("deleteExcluded", deletes_excluded, "From now on, let `delete` also drop the paths that are excluded.");
+    f("ignoreCtime", ignores_ctime, "From now on, take a file with the same size and mtime as unchanged.");
   }
 };
 

@@ -23,15 +23,14 @@ namespace weir::datasets {
 
 namespace {
 
-/// Returns the choice to store. `off` is kept where the records can hold it, so that a replication need not repeat it.
+/// Returns the choice to store. `off` is kept, so that a replication need not repeat it.
 result<encryption_choice> decide_dataset_encryption(const records::reader& state, const archive_context* archive,
                                                     const dataset& wanted, encryption_choice choice) {
   if (wanted.is_public && choice == encryption_choice::on)
     return fail(errc::invalid_argument, "A public data set cannot be encrypted. Leave out `public` or `encryption`.");
   WEIR_TRY(const bool encrypts, resolves_to_encryption(state, archive, choice));
   if (wanted.is_public || !encrypts)
-    return check_encryption_available(state, archive) ? choice : encryption_choice::inherit;
-  WEIR_CHECK(check_encryption_available(state, archive));
+    return choice;
   if (const auto room = encrypted::max_plain_size(wanted.deal_size); wanted.max_size > room)
     return fail(errc::invalid_argument, "`minSize` and `maxSize` must leave room in `dealSize` for the encryption.",
                 std::to_string(wanted.max_size), std::to_string(room));
@@ -114,7 +113,6 @@ task<dataset> dataset_rules::create(const request_context& c, const new_dataset_
     wanted.owner = c.who.owner;
   auto options = q.options;
   options.dataset = wanted.id;
-  WEIR_CO_CHECK(warm::check_storage_choice(*newest(), env().archive.get(), options.storage));
   WEIR_CO_TRY(const auto storage, resolve_storage(*newest(), env().archive.get(), wanted.owner, options.storage));
   WEIR_CO_TRY(const auto sizes, deal_sizes_for(*newest(), storage));
   wanted.deal_size = choose_deal_size(sizes, wanted, options.piece_size);
@@ -148,10 +146,6 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
                    set.name);
   if (q.allow_empty && !q.drops_vanished)
     co_return fail(errc::invalid_argument, "`allowEmpty` needs `delete`.");
-  WEIR_CO_TRY(const bool compares, can_collect_changes(*newest(), env().archive.get()));
-  if (q.drops_vanished && !compares)
-    co_return fail(errc::no_quorum,
-                   "`delete` needs a feature that some members of the cluster lack. Upgrade all members.");
   WEIR_AWAIT_CHECK(check_source(set.path));
   WEIR_CO_TRY(const auto exclude, excludes_to_save(q.exclude.value_or(std::vector<std::string>{}), set.path, set.path));
   const auto apply_settings = [&q, &exclude](dataset_options& o) {
@@ -159,7 +153,7 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
     o.deletes_excluded = q.deletes_excluded.value_or(o.deletes_excluded);
     o.ignores_ctime = q.ignores_ctime.value_or(o.ignores_ctime);
   };
-  WEIR_AWAIT_CHECK(c.commit([this, &q, &set, &apply_settings, compares, id = set.id,
+  WEIR_AWAIT_CHECK(c.commit([this, &q, &set, &apply_settings, id = set.id,
                              scan = set.scan + 1](const records::reader& state) -> result<transaction_builder> {
     const auto release = [&](const generation& g) -> result<std::optional<release_permit>> {
       if (!q.forget_lost)
@@ -170,8 +164,7 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
       WEIR_TRY(const auto decision, release_gate(env(), state).lost_car(id, g.piece, true, is_damaged));
       return decision.permit;
     };
-    const rescan_request request{
-        id, scan, release, compares, q.drops_vanished, q.allow_empty, compares ? q.max_wait : 0};
+    const rescan_request request{id, scan, release, true, q.drops_vanished, q.allow_empty, q.max_wait};
     WEIR_TRY(auto t, begin_rescan(state, request, current_epoch(), now(), set));
     if (!t.empty())
       WEIR_CHECK(change_options(state, id, apply_settings, t));

@@ -336,16 +336,15 @@ result<build_transaction> task_runner::generate() {
 }
 
 /// Completes the scan with the index that `set` has. What waits goes on waiting only while that index does.
-status record_completion(const domain& d, const records::reader& state, const stored<dataset>& before, dataset set,
-                         const written_index& totals, transaction_builder& t) {
+void record_completion(const domain& d, const stored<dataset>& before, dataset set, const written_index& totals,
+                       transaction_builder& t) {
   if (!set.wait.index || set.wait.is_due(d.clock->now(), d.world.wall()))
     set.wait = {};
-  WEIR_TRY(set.index_is_current, can_collect_changes(state, d.archive.get()));
+  set.index_is_current = true;
   set.files = totals.files;
   set.bytes = set.bytes_generated = totals.bytes;
   set.state = dataset_state::completed;
   update_dataset(before, set, event_kind::dataset_completed, t);
-  return {};
 }
 
 result<transaction_builder> record_same_index(const domain& d, const records::reader& state, const dataset& at_start,
@@ -353,7 +352,7 @@ result<transaction_builder> record_same_index(const domain& d, const records::re
   transaction_builder t;
   WEIR_TRY(const auto before, current_record(state, at_start));
   if (before && before->value.state == dataset_state::active)
-    WEIR_CHECK(record_completion(d, state, *before, after_progress(before->value), totals, t));
+    record_completion(d, *before, after_progress(before->value), totals, t);
   return t;
 }
 
@@ -398,7 +397,7 @@ result<transaction_builder> record_index(const domain& d, const records::reader&
   set.index = index.root;
   set.index_content = made.id;
   WEIR_CHECK(record_pruning(d, state, set, pruned, t));
-  WEIR_CHECK(record_completion(d, state, *before, std::move(set), index, t));
+  record_completion(d, *before, std::move(set), index, t);
   return t;
 }
 

@@ -39,8 +39,7 @@ result<scan_options> scan_options_of(const task_environment& env, const dataset&
                       .preserved = {options.preserve_mode, options.preserve_mtime},
                       .only_lost = is_repair_scan(*state, set),
                       .passes_vanished = set.scan > 1};
-  WEIR_TRY(const bool knows_ctimes, can_compare_ctimes(*state, env.d.archive.get()));
-  source.compares_ctime = knows_ctimes && !options.ignores_ctime && !source.only_lost && !is_remote_source(set.path);
+  source.compares_ctime = !options.ignores_ctime && !source.only_lost && !is_remote_source(set.path);
   // A repair scan takes the files of lost CARs, whatever was excluded since.
   if (options.exclude.empty() || source.only_lost)
     return source;

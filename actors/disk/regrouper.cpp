@@ -33,12 +33,6 @@ private:
     return {};
   }
 
-  /// A rise of the feature level has no event.
-  void on_tick(epoch /* now */) override {
-    if (awaits_level_)
-      mark(all_pieces);
-  }
-
   task<nothing> on_merge_request(const request_context& /* c */, const merge_open_buckets& /* q */) {
     mark(open_buckets);
     return nothing{};
@@ -47,8 +41,6 @@ private:
   void on_event(const event& e) override {
     if (e.kind == event_kind::bucket_filled)
       return mark_at(open_buckets, unix_ms{now().value + bucket_delay.count()});
-    if (awaits_level_)
-      return mark_soon(all_pieces);
     if (!to_string(e.kind).starts_with("content.")) {
       if (!cid_of(e.subject).empty())
         mark_soon(e.subject);
@@ -69,10 +61,6 @@ private:
   }
 
   status mark_all(const records::reader& state) {
-    WEIR_TRY(const bool is_available, records::groups_available(state));
-    awaits_level_ = !is_available;
-    if (awaits_level_)
-      return {};
     mark(empty_groups);
     return state.each<piece>([this](const stored<piece>& p) {
       if (p.value.state != piece_state::retired)
@@ -135,7 +123,6 @@ private:
   }
 
   std::set<std::string> collected_;
-  bool awaits_level_ = false;
 };
 
 } // namespace

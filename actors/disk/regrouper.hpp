@@ -5,8 +5,7 @@
 // It also merges the contents that arrived one by one and wait in an open bucket. That costs a write for each, so it
 // leaves a bucket ten minutes to fill up and be packed, unless a reader asks for it.
 //
-// Every transaction (regrouping.hpp) is complete in itself, so a start simply examines all pieces. In a cluster the
-// work waits for feature level 5.
+// Every transaction (regrouping.hpp) is complete in itself, so a start simply examines all pieces.
 #include "actors/support/service/service.hpp"
 
 namespace weir {

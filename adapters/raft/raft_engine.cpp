@@ -217,7 +217,7 @@ status raft_engine::step(raft_event event, const raft_packet* received) {
   return is_leader() && !was_leader ? submit(owner_.first_entry(store_.vote().term)) : status{};
 }
 
-/// The owner's first entry takes the place of libraft's barrier, which members of feature level 1 reject.
+/// The owner's first entry takes the place of libraft's barrier, for which the stored log has no form.
 void raft_engine::store_entries(const raft_update& update) {
   store_.truncate(update.entries.index);
   for (const auto& e : std::span{update.entries.batch, update.entries.n})

@@ -31,10 +31,10 @@ struct hot_config {
 };
 
 struct cold_config {
-  static constexpr std::uint32_t level_versions[] = {3, 5, 5, 5, 5, 5, 5, 5}; ///< at each feature level, from 1
-  bool enabled = true;                                                        ///< make deals
-  std::uint32_t rep_factor = 1;                                               ///< active deals with different providers
-  epoch_delta deal_min_duration = 518'400;                                    ///< epochs (180 days)
+  static constexpr std::uint32_t previous_level_version = 5; ///< at `previous_feature_level`
+  bool enabled = true;                                       ///< make deals
+  std::uint32_t rep_factor = 1;                              ///< active deals with different providers
+  epoch_delta deal_min_duration = 518'400;                   ///< epochs (180 days)
   std::vector<address> excluded_miners;
   std::vector<address> trusted_miners;    ///< first, if they fit
   std::vector<std::string> country_codes; ///< ISO 3166-1 alpha-2; empty: everywhere

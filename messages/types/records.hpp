@@ -75,7 +75,7 @@ using group_id = strong<struct group_id_tag, std::string>;
 
 struct content {
   static constexpr std::uint32_t version = 6;
-  static constexpr std::uint32_t level_versions[] = {4, 6, 6, 6, 6, 6, 6, 6}; ///< at each feature level, from 1
+  static constexpr std::uint32_t previous_level_version = 6; ///< at `previous_feature_level`
   content_id id;
   owner_id owner;
   std::string name;           ///< what its owner called it; UTF-8
@@ -145,7 +145,7 @@ struct content {
 
 struct bucket {
   static constexpr std::uint32_t version = 4;
-  static constexpr std::uint32_t level_versions[] = {2, 4, 4, 4, 4, 4, 4, 4}; ///< at each feature level, from 1
+  static constexpr std::uint32_t previous_level_version = 4; ///< at `previous_feature_level`
   bucket_id id;
   owner_id owner;   ///< of a dedicated bucket; empty for the global one
   std::string name; ///< of a dedicated bucket, kept by its successors; empty is global
@@ -345,7 +345,7 @@ struct checked_range {
 /// that the same bytes are signed again after a crash.
 struct deal {
   static constexpr std::uint32_t version = 6;
-  static constexpr std::uint32_t level_versions[] = {3, 4, 4, 4, 4, 5, 6, 6}; ///< at each feature level, from 1
+  static constexpr std::uint32_t previous_level_version = 6; ///< at `previous_feature_level`
   deal_uuid uuid;
   weir::cid piece;
   std::uint64_t padded_size = 0;

@@ -2,7 +2,7 @@
 # the ordinary year, the home and institute rehearsals.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
-previous_release=3a313111
+previous_release=9e816da6
 
 build_previous_release() { # prints the program's path
   local folder=$root/build/previous-$previous_release

@@ -32,12 +32,6 @@ struct content_set {
   std::string key() const;
 };
 
-/// False in a cluster whose feature level is below 5.
-result<bool> groups_available(const reader& state);
-/// False for contents whose rules apply to each alone: removed, unverified or staged ones, those with terms of their
-/// own, of FFS instances, of data sets and of the catalog, and those with several parts or an old place.
-result<bool> can_be_grouped(const reader& state, const content& c);
-
 // Reading. A function that lists sets reads one member of each group.
 
 content_set loose_set(stored<content> c);
@@ -98,7 +92,7 @@ struct grouping {
 /// Groups the contents that `t` writes as loose ones, by their shared fields and their piece. Call it last: first
 /// write contents, placements and events one by one, on `state`. Equal events of all members become one event.
 ///
-/// Returns the new groups and the written contents that stay loose, which is all of them unless `groups_available`.
+/// Returns the new groups and the written contents that stay loose.
 /// These sets serve `say_for_set`, but not `update_set`.
 result<std::vector<content_set>> group_contents(const reader& state, transaction_builder& t, grouping options = {});
 /// Writes a content, member or not, unchanged and loose, so that `group_contents` takes it.

@@ -5,8 +5,7 @@
 
 namespace weir::records {
 
-/// The last proof of a warm data set. It does not exist in a cluster below feature level 6, whose deals store both
-/// dates themselves. Key: set.
+/// The last proof of a warm data set. Key: set.
 struct set_proof {
   static constexpr std::uint32_t version = 1;
   std::string set;

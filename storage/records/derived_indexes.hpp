@@ -17,7 +17,7 @@ bool is_index(table_id table);
 bool is_indexed(table_id table);
 
 /// Removes the index rows that a `transaction_builder` has added. A transaction that writes only indexes, as a repair
-/// does, keeps them. Members of a cluster below feature level 5 need the rows.
+/// does, keeps them.
 void drop_index_rows(std::vector<mutation>& mutations);
 
 /// The result of `index_of` for a stored row; empty if the row cannot be decoded.

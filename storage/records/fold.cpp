@@ -95,12 +95,11 @@ public:
       return layout::damaged("journal/" + std::to_string(from.rev.value));
     // A member of a cluster that replays this journal may have the record, and needs its deletion.
     const bool replicated = !entry->mutations.empty() && entry->mutations.back().table == table_id::cluster_state;
-    const bool hides_keys = allows_tombstones(*entry);
     std::vector<mutation> kept, gone;
     for (auto& m : entry->mutations) {
       WEIR_TRY(auto named, names(m, entry->rev));
       if (named && replicated && !m.value)
-        kept.push_back(hides_keys ? tombstone_of(m) : m);
+        kept.push_back(tombstone_of(m));
       (named ? gone : kept).push_back(std::move(m));
     }
     if (std::erase_if(entry->events, events_) == 0 && gone.empty())

@@ -109,7 +109,7 @@ void transaction_group::add(transaction t, unix_ms now) {
         fail(errc::invalid_argument, "A transaction must contain at least one mutation or event."));
     return;
   }
-  if (!replicated) { // an older member may copy the journal of a cluster
+  if (!replicated) { // a cluster's transaction has lost them before it entered the log
     drop_index_rows(t.mutations);
     t.mutations.shrink_to_fit();
   }

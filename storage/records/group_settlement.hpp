@@ -24,7 +24,9 @@ private:
   std::map<table_id, std::unordered_map<std::string_view, const mutation*>> written_;
 };
 
-/// The part of `can_be_grouped` that depends only on the shared fields.
+/// False for contents whose rules apply to each alone: removed, unverified or staged ones, and those with terms of
+/// their own, of FFS instances, of data sets and of the catalog. One with several parts or an old place stays loose
+/// too.
 bool has_groupable_fields(const content& c);
 /// The precondition that a row stays as `state` has it, present or absent.
 result<precondition> precondition_from(const reader& state, table_id table, const std::string& key);

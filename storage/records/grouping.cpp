@@ -8,7 +8,6 @@ namespace weir::records {
 
 namespace {
 
-constexpr std::uint64_t first_level_with_groups = 5;
 constexpr std::uint32_t old_place_part = UINT32_MAX; ///< `old_part` in actors/model/contents/old_place.hpp
 
 /// The piece of a content's group, which is empty before packing. Nothing if the content must stay loose.
@@ -78,14 +77,13 @@ private:
   };
 
   status partition_contents() {
-    WEIR_TRY(const bool available, groups_available(state_));
     const no_records nothing_stored;
     const pending_contents created{nothing_stored, t_};
     for (auto& m : t_.mutations) {
       if (m.table != table_id::contents || !m.value || !group_of_row(*m.value).empty())
         continue;
       WEIR_TRY(auto c, decode<content>(*m.value));
-      WEIR_TRY(auto piece, available ? piece_for_group(m.fresh ? created : after_, c) : std::optional<cid>{});
+      WEIR_TRY(auto piece, piece_for_group(m.fresh ? created : after_, c));
       if (!piece) {
         sets_.push_back(loose_set({std::move(c), {}}));
         continue;
@@ -210,26 +208,9 @@ private:
 
 } // namespace
 
-// The records are `cluster_level` and `cluster_identity` of actors/model/cluster/consensus_records.hpp.
-result<bool> groups_available(const reader& state) {
-  WEIR_TRY(const auto level, state.find_raw(table_id::cluster_state, "level"));
-  if (level) {
-    wire_reader in{level->value};
-    in.number(); // the record's version
-    return in.number() >= first_level_with_groups;
-  }
-  WEIR_TRY(const auto identity, state.find_raw(table_id::cluster_identity, "cluster"));
-  return !identity.has_value();
-}
-
 bool has_groupable_fields(const content& c) {
   return c.state != content_state::removed && c.use == content_use::promise && !c.terms.own && !c.unverified
          && ffs::instance_of(c.owner).value.empty() && !c.owner.value.starts_with("weir/");
-}
-
-result<bool> can_be_grouped(const reader& state, const content& c) {
-  WEIR_TRY(const auto piece, piece_for_group(state, c));
-  return piece.has_value();
 }
 
 result<std::vector<content_set>> group_contents(const reader& state, transaction_builder& t, grouping options) {

@@ -1,5 +1,5 @@
 #pragma once
-// Reads for rules that concern only contents which are never in a group (see `can_be_grouped`).
+// Reads for rules that concern only contents which are never in a group (see `has_groupable_fields`).
 #include "storage/records/reader.hpp"
 
 namespace weir::records {

@@ -26,13 +26,6 @@ table_id tombstone_table(const mutation& m) {
 
 } // namespace
 
-/// The last mutation is the position in the log, which begins with its version.
-bool allows_tombstones(const committed& entry) {
-  const auto* last = entry.mutations.empty() ? nullptr : &entry.mutations.back();
-  return last != nullptr && last->table == table_id::cluster_state && last->value
-         && wire_reader{*last->value}.number() >= 2;
-}
-
 mutation tombstone_of(const mutation& deletion) {
   return {table_id::cluster_state, tombstone_key(deletion.table, deletion.key), std::nullopt};
 }

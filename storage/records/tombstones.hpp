@@ -8,8 +8,6 @@
 
 namespace weir::records {
 
-/// Whether every member that may replay this entry resolves tombstones: it was written at feature level 2 or later.
-bool allows_tombstones(const committed& entry);
 mutation tombstone_of(const mutation& deletion);
 /// Adds a deletion for each tombstone whose record is in `state` or is written by `entries`. Reads the whole table of
 /// each such record.

@@ -12,7 +12,6 @@ ALLOWED = {
     "actors/model/checks/copy_health.cpp",
     "actors/model/checks/failed_ranges.cpp",
     "actors/filecoin/warm/set_judge.cpp",
-    "actors/cluster/consensus/feature_gate.cpp",
     # This puts it into words, with its dates.
     "actors/model/verdict/explain.cpp",
 }

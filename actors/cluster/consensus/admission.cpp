@@ -44,7 +44,7 @@ struct admission_state {
       return fail(errc::too_large, "The cluster has the maximum number of members.", {}, std::to_string(max_members));
     WEIR_TRY(const auto level, newest.find<cluster_level>(cluster_level::key));
     const auto current = level ? level->value : cluster_level{};
-    if (std::max<std::uint64_t>(std::strtoull(stated_level.c_str(), nullptr, 10), 1) < current.level)
+    if (std::strtoull(stated_level.c_str(), nullptr, 10) < std::max(current.level, previous_feature_level))
       return fail(errc::wrong_network, "The cluster uses features that this version of Weir lacks. Upgrade this node.");
     // The write makes a concurrent rise of the level fail, because that has not counted the joiner.
     level ? t.update(*level, current) : t.create(current);

@@ -16,7 +16,7 @@ namespace weir::cluster {
 inline constexpr const char* join_method = "join";
 /// Answers a member that has lost its key folder with the cluster's secret. A member may export the wallet keys anyway.
 inline constexpr const char* secret_method = "cluster.secret";
-/// Among the URLs of a `join_request`, which a member of level 1 must be able to decode: the joiner's feature level.
+/// Among the URLs of a `join_request`: the joiner's feature level.
 inline constexpr const char* joiner_level_name = "feature-level";
 inline constexpr std::size_t max_members = 64;
 

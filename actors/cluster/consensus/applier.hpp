@@ -13,7 +13,7 @@
 namespace weir::cluster {
 
 inline constexpr const char* state_copy_method = "state.copy";
-/// Takes a `revision_hash`. Members of feature level 1 lack it, and have no hash.
+/// Takes a `revision_hash`. A member without a hash uses the method above.
 inline constexpr const char* journal_continue_method = "state.continue";
 
 struct applier_parts {

@@ -332,6 +332,11 @@ private:
   void report_agreement() {
     if (const auto level = core->feature_level(); std::exchange(level_, level) != level)
       spdlog::info("cluster: the feature level is {}; this member supports {}", level, supported_feature_level);
+    if (auto now = core->outdated_members(); now != outdated_) {
+      for (const auto& id : now)
+        spdlog::error("cluster: {}", to_string(outdated_member_error(id)));
+      outdated_ = std::move(now);
+    }
     if (auto now = core->diverged(); now != divergence_) {
       for (const auto& id : now.members)
         spdlog::error("cluster: the records of the member {} differ from the cluster's", id);
@@ -357,6 +362,7 @@ private:
 
   consensus_service::pointer self_;
   std::uint64_t level_ = 0, checked_at_ = 0;
+  std::vector<member_id> outdated_;
   divergence divergence_;
   std::set<std::string> refused_formats_; ///< the tables about which the log has a warning
   bool started_ = false, gathering_ = false, advance_scheduled_ = false, members_published_ = false;

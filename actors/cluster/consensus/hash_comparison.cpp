@@ -24,7 +24,6 @@ greeting greeting::decode(std::string_view data) {
     *number = in.number();
   g.suspect = in.number() != 0;
   g.stalled = in.number() != 0;
-  g.level = std::max<std::uint64_t>(g.level, 1);
   return g;
 }
 

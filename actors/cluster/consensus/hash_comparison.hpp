@@ -7,10 +7,10 @@
 
 namespace weir::cluster {
 
-/// Members send it to each other several times a second. A member of feature level 1 sends and reads only the head.
+/// Members send it to each other several times a second.
 struct greeting {
   revision head;
-  std::uint64_t level = 1; ///< the highest feature level that the sender supports
+  std::uint64_t level = 0; ///< the highest feature level that the sender supports
   std::uint64_t session = 0;
   std::uint64_t index = 0; ///< the log index after which the sender has `head`; 0 within an entry
   revision_hash newest;

@@ -17,6 +17,13 @@ bool has_member(const std::vector<member>& members, const member_id& id) {
 
 } // namespace
 
+error outdated_member_error(const member_id& id) {
+  return fail(errc::no_quorum,
+              "A member runs a release that is too old to share a cluster with this one. Stop all members, upgrade "
+              "them, and start them again.",
+              id);
+}
+
 status raft_replica::start(const apply_report& state) {
   if (state.problem)
     return *state.problem;
@@ -25,9 +32,8 @@ status raft_replica::start(const apply_report& state) {
   const bool is_alone = options_.known_members.size() == 1;
   abstains_ = options_.abstains && !is_alone;
   log_->abstain(abstains_);
-  WEIR_CHECK(
-      log_->start({[this](const member_id& to, const std::string& m) { options_.send(to, frame_kind::raft + m); },
-                   [this](std::uint64_t term) { return fence_entry(term); }}));
+  WEIR_CHECK(log_->start({[this](const member_id& to, const std::string& m) { send(to, frame_kind::raft + m); },
+                          [this](std::uint64_t term) { return fence_entry(term); }}));
   if (is_alone && head_ < log_->state().snapshot.head)
     return fail(errc::precondition, "The records are older than the Raft log, and no other member has the rest. Run "
                                     "`weir cluster recover-majority` to continue from them.");
@@ -39,13 +45,17 @@ void raft_replica::receive(const member_id& from, std::string_view frame) {
     return;
   const auto body = frame.substr(1);
   auto& peer = peers_[from];
+  if (frame.front() == frame_kind::greeting) {
+    peer.greeted = options_.clock();
+    peer.last = greeting::decode(body);
+  }
+  if (!has_usable_level(from))
+    return;
   peer.heard = options_.clock();
   peer.closed = false;
   if (frame.front() == frame_kind::raft) {
     log_->receive(from, body);
   } else if (frame.front() == frame_kind::greeting) {
-    peer.greeted = options_.clock();
-    peer.last = greeting::decode(body);
     if (has_member(members_, from))
       hashes_.heard(from, peer.last);
     judge_records();
@@ -55,6 +65,19 @@ void raft_replica::receive(const member_id& from, std::string_view frame) {
     if (auto p = records::decode<proposal>(body))
       accept(*std::move(p));
   }
+}
+
+void raft_replica::send(const member_id& to, std::string frame) {
+  if (has_usable_level(to))
+    options_.send(to, std::move(frame));
+}
+
+std::vector<member_id> raft_replica::outdated_members() const {
+  std::vector<member_id> found;
+  for (const auto& [id, peer] : peers_)
+    if (peer.greeted != 0 && options_.clock() - peer.greeted < alive_ms && !has_usable_level(id))
+      found.push_back(id);
+  return found;
 }
 
 void raft_replica::disconnected(const member_id& peer) {
@@ -89,9 +112,11 @@ void raft_replica::tick() {
   if (now - greeted_at_ >= greeting_interval_ms) {
     greeted_at_ = now;
     const auto frame = frame_kind::greeting + own_greeting().encode();
+    // An outdated member would copy the journal of a member whose head is later than its own.
+    const auto without_head = frame_kind::greeting + greeting{{}, options_.level, options_.session}.encode();
     for (const auto& peer : reachable_peers())
       if (peer.id != options_.self)
-        options_.send(peer.id, frame);
+        options_.send(peer.id, has_usable_level(peer.id) ? frame : without_head);
   }
   judge_records();
   report_divergence();
@@ -186,7 +211,7 @@ void raft_replica::request_transfer(const member_id& to) {
   if (const auto log = log_->state(); log.is_leader)
     hand_over(to);
   else if (!log.leader.empty())
-    options_.send(log.leader, frame_kind::transfer + to);
+    send(log.leader, frame_kind::transfer + to);
 }
 
 leadership raft_replica::state() const {

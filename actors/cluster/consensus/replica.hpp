@@ -76,7 +76,10 @@ public:
   bool is_gathering() const;
   std::size_t waiting() const { return queue_.size() + flight_.requests.size(); }
 
-  std::uint64_t feature_level() const { return level_ ? level_->value.level : 1; }
+  /// As `feature_level_in`.
+  std::uint64_t feature_level() const { return std::max(stored_level(), previous_feature_level); }
+  /// The members that are up and run a release whose level is too low. This member exchanges nothing with them.
+  std::vector<member_id> outdated_members() const;
   divergence diverged() const;
   /// The member from which this one must copy the records, because its own differ. Empty while they do not.
   const member_id& copy_source() const { return copy_source_; }
@@ -118,6 +121,7 @@ private:
   std::string fence_entry(std::uint64_t term) const;
 
   // replica.cpp
+  void send(const member_id& to, std::string frame);
   void start_applying(const log_status& log);
   void announce_commit(const log_status& log);
   void start_copying();
@@ -125,6 +129,8 @@ private:
   void hand_over(const member_id& to);
 
   // replica_agreement.cpp
+  std::uint64_t stored_level() const { return level_ ? level_->value.level : 0; }
+  bool has_usable_level(const member_id& id) const;
   greeting own_greeting() const;
   void judge_records();
   void report_divergence();
@@ -175,6 +181,8 @@ private:
 namespace frame_kind {
 inline constexpr char raft = 'r', proposal = 'p', greeting = 'g', transfer = 't';
 }
+
+error outdated_member_error(const member_id& id);
 
 /// Makes the transaction fail with errc::not_leader once another leader has committed its fence.
 void add_fence(transaction& t, revision fence);

@@ -14,6 +14,13 @@ constexpr std::uint64_t abstention_ms = 3'000;
 
 } // namespace
 
+/// The stored level vouches for every member. In a cluster that was stopped below the previous level, only a member's
+/// greeting shows that it can read what this one writes.
+bool raft_replica::has_usable_level(const member_id& id) const {
+  const auto peer = peers_.find(id);
+  return std::max(stored_level(), peer == peers_.end() ? 0 : peer->second.last.level) >= previous_feature_level;
+}
+
 greeting raft_replica::own_greeting() const {
   greeting own{head_, options_.level, options_.session};
   hashes_.describe(own);
@@ -56,7 +63,7 @@ void raft_replica::report_divergence() {
   }
   for (const auto& id : diverged().members) {
     const auto m = std::ranges::find(members_, id, &member::id);
-    if (m == members_.end() || !state().leading || feature_level() < 2 || std::exchange(peers_[id].reported, true))
+    if (m == members_.end() || !state().leading || std::exchange(peers_[id].reported, true))
       continue;
     records::transaction_builder t;
     t.say(event_kind::member_diverged, id, {}, {records::fact("name", m->name)});
@@ -69,8 +76,8 @@ void raft_replica::raise_level() {
   auto supported = options_.level;
   for (const auto& m : members_)
     if (m.id != options_.self)
-      supported = std::min(supported, is_alive(m.id) ? peers_[m.id].last.level : 1);
-  if (supported <= feature_level() || std::exchange(raising_level_, true))
+      supported = std::min(supported, is_alive(m.id) ? peers_[m.id].last.level : 0);
+  if (supported <= stored_level() || std::exchange(raising_level_, true))
     return;
   records::transaction_builder t;
   level_ ? t.update(*level_, cluster_level{supported}) : t.create(cluster_level{supported});

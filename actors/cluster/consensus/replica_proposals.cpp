@@ -1,7 +1,7 @@
 // The replica's proposals, and the leader's handling of them.
 #include "actors/cluster/consensus/replica.hpp"
 #include "storage/records/transaction_builder.hpp"
-#include "storage/replication/transaction_codec.hpp"
+#include "storage/records/transaction_codec.hpp"
 
 namespace weir::cluster {
 
@@ -52,7 +52,7 @@ std::optional<error> raft_replica::refusal() const {
   const auto now = options_.clock();
   if ((log.leader.empty() && now - leader_seen_at_ > options_.leader_wait_ms)
       || (unsettled_since_ && now - *unsettled_since_ > options_.leader_wait_ms))
-    return no_quorum_error();
+    return outdated_members().empty() ? no_quorum_error() : outdated_member_error(outdated_members().front());
   return std::nullopt;
 }
 
@@ -114,8 +114,7 @@ void raft_replica::propose(const log_status& log) {
     return;
   flight_.sent_to = log.leader;
   flight_.sent_at = now;
-  log.is_leader ? accept(flight_.body)
-                : options_.send(log.leader, frame_kind::proposal + records::encode(flight_.body));
+  log.is_leader ? accept(flight_.body) : send(log.leader, frame_kind::proposal + records::encode(flight_.body));
 }
 
 void raft_replica::take_answers(const apply_report& report) {

@@ -2,8 +2,8 @@
 
 #include "actors/cluster/consensus/copy_target.hpp"
 #include "storage/hash/digest.hpp"
+#include "storage/records/transaction_codec.hpp"
 #include "storage/replication/older_version.hpp"
-#include "storage/replication/transaction_codec.hpp"
 
 namespace weir::cluster {
 
@@ -37,6 +37,12 @@ void add_running_hashes(const std::vector<committed_ptr>& entries, std::vector<r
   for (const auto& entry : entries)
     if (const auto position = state_record_in<log_position>(entry->mutations); position && position->hash != 0)
       hashes.push_back({entry->rev, position->hash});
+}
+
+/// The oldest logs have no running hash. It begins where the record of the level first leaves its default, and a replay
+/// must begin it at the same place as the members that have applied those entries.
+bool begins_hashing(const cluster_level& stored) {
+  return stored.level != cluster_level{}.level;
 }
 
 } // namespace
@@ -97,7 +103,7 @@ status state_machine::read_position() {
     done_ = stored->value.done;
   }
   WEIR_TRY(const auto level, store_->snapshot()->find<cluster_level>(cluster_level::key));
-  chain_ = {level ? level->value.level : 1, stored ? stored->value.hash : 0};
+  chain_ = {level && begins_hashing(level->value), stored ? stored->value.hash : 0};
   if (const auto head = store_->head(); head >= store_->oldest()) { // a backup has no journal entry
     WEIR_TRY(const auto last, store_->read_log(revision{head.value - 1}, {1, 1}));
     if (!last.empty())
@@ -160,16 +166,15 @@ status state_machine::plan(const log_entry& entry, records::transaction_group& g
         continue;
       WEIR_TRY(auto t, records::decode_transaction(p.transactions[i]));
       const revision rev{group.head().value + 1};
-      const bool is_hashed = chain.level >= 2;
       log_position position{entry.index, count, chain.hash};
-      position.hash = is_hashed ? next_running_hash(position, rev, p.transactions[i]) : 0;
+      position.hash = chain.is_hashed ? next_running_hash(position, rev, p.transactions[i]) : 0;
       const auto level = state_record_in<cluster_level>(t.mutations);
       t.mutations.push_back(
-          {table_id::cluster_state, log_position::key, records::encode_as_version(position, is_hashed ? 2 : 1)});
+          {table_id::cluster_state, log_position::key, records::encode_as_version(position, chain.is_hashed ? 2 : 1)});
       records::mark_replicated(t);
       group.add(std::move(t), std::max(time_, body.time));
       if (group.head() == rev)
-        chain = {level ? level->level : chain.level, position.hash};
+        chain = {level ? begins_hashing(*level) : chain.is_hashed, position.hash};
       steps.push_back({step::kind::transaction, own, p.sequence, i, entry.term, chain});
     }
     steps.push_back({step::kind::end_of_proposal, own, p.sequence, 0, entry.term});

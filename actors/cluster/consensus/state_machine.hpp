@@ -4,7 +4,7 @@
 // again.
 #include "actors/model/cluster/consensus_records.hpp"
 #include "messages/actors/replicated_log.hpp"
-#include "storage/replication/state_copy.hpp"
+#include "storage/records/state_copy.hpp"
 
 namespace weir::cluster {
 
@@ -71,7 +71,8 @@ private:
   struct step;
   /// What the next transaction's hash depends on.
   struct hash_state {
-    std::uint64_t level = 1, hash = 0;
+    bool is_hashed = false;
+    std::uint64_t hash = 0;
   };
   status plan(const log_entry& entry, records::transaction_group& group, hash_state& chain,
               std::vector<step>& steps) const;

@@ -7,8 +7,7 @@ namespace {
 /// A member that starts reports no chain for a moment. That is no trouble that it shared with the leader.
 constexpr std::uint64_t min_shared_trouble_ms = 2'000;
 
-/// A member of an earlier release needs both roles for FFS and for offloading. A member without a report counts with
-/// its roles only.
+/// A member without a report counts with its roles only.
 int rank_as_leader(const member& m, const ability_reports& reports) {
   if (!m.core)
     return 0;
@@ -16,24 +15,15 @@ int rank_as_leader(const member& m, const ability_reports& reports) {
   if (found == reports.end())
     return m.api ? 17 : 16;
   const auto& can = found->second;
-  return 16 + (can.has_chain ? 8 : 0) + (can.can_write ? 4 : 0) + (can.reads_contracts ? 2 : 0)
-         + (m.api || can.is_reported ? 1 : 0);
-}
-
-/// A member of an earlier release that has only the role core hands over to any member with both roles.
-bool would_hand_over(const member& m, const ability_reports& reports, bool has_voter_with_both_roles) {
-  const auto found = reports.find(m.id);
-  return has_voter_with_both_roles && !m.api && found != reports.end() && !found->second.is_reported;
+  return 17 + (can.has_chain ? 8 : 0) + (can.can_write ? 4 : 0) + (can.reads_contracts ? 2 : 0);
 }
 
 } // namespace
 
 member_id successor_choice::choose(const member* self, const std::vector<member>& voters,
                                    const ability_reports& reports, std::uint64_t now) {
-  const auto has_both_roles = [](const member& m) { return m.api && m.core; };
   const int own = self == nullptr ? -1 : rank_as_leader(*self, reports);
   const bool is_urgent = self == nullptr || !self->core;
-  const bool any_has_both = !is_urgent && (has_both_roles(*self) || std::ranges::any_of(voters, has_both_roles));
   auto before = std::exchange(candidates_, {});
   member_id successor;
   int best = own;
@@ -41,7 +31,7 @@ member_id successor_choice::choose(const member* self, const std::vector<member>
     const int rank = rank_as_leader(m, reports);
     auto& state = candidates_[m.id] = before[m.id];
     const bool has_recovered = state.rank && rank > *state.rank && now - state.rank_since >= min_shared_trouble_ms;
-    if (rank <= own || would_hand_over(m, reports, any_has_both))
+    if (rank <= own)
       state.due.reset();
     else if (!state.due)
       state.due = now + (has_recovered ? shared_trouble_delay_ms : delay_ms);

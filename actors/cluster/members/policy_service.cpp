@@ -1,6 +1,5 @@
 #include "actors/cluster/members/policy_service.hpp"
 
-#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/encryption/archive_records.hpp"
@@ -16,7 +15,6 @@ namespace weir::cluster {
 
 namespace policy_changes {
 
-constexpr std::uint64_t first_level = 8;
 constexpr const char* claim_item = "token-maker";
 constexpr const char* event_subject = "policy";
 constexpr const char* records_item = "records";
@@ -70,9 +68,8 @@ result<transaction_builder> store_strictest(const records::reader& state, const 
 result<transaction_builder> update_records(const records::reader& state, const policy_rules& rules,
                                            const member_id& self) {
   transaction_builder t;
-  WEIR_TRY(const auto level, feature_level_in(state));
   WEIR_TRY(const auto described, state.find<member>(self));
-  if (level < first_level || !described)
+  if (!described)
     return t;
   WEIR_TRY(const auto policy, stored_policy(state));
   WEIR_TRY(const auto own, state.find<policy_record>(self));
@@ -97,7 +94,7 @@ result<transaction_builder> update_records(const records::reader& state, const p
 result<transaction_builder> store_value(const records::reader& state, const policy_value& value) {
   WEIR_TRY(const auto before, state.find<policy_record>(policy_record::cluster_key));
   if (!before)
-    return fail(errc::no_quorum, "The policy is stored once every member is upgraded. Upgrade all members, or remove "
+    return fail(errc::no_quorum, "The policy is stored once every member has started. Start all members, or remove "
                                  "those that are gone. Nothing was written.");
   auto after = before->value;
   std::erase_if(after.values, [&value](const policy_value& v) { return v.name == value.name; });
@@ -194,7 +191,7 @@ private:
       return;
     if (e.kind != event_kind::archive_changed) {
       mark(records_item);
-      mark(claim_item); // the feature level may have risen
+      mark(claim_item);
     } else if (e.subject == event_subject) {
       mark(token_item);
     }

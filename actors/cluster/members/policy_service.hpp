@@ -35,7 +35,7 @@ struct policy_view {
   bool is_stored = false;
   void describe(schema::builder& f) {
     f("items", items);
-    f("stored", is_stored, "False until every member of an earlier release has been upgraded.");
+    f("stored", is_stored, "False until every member has recorded its values.");
   }
 };
 

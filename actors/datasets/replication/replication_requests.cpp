@@ -22,10 +22,9 @@ void replication_settings::describe(schema::builder& f) {
     "Deals that one provider may have unsealed at once. The default is 10, and 0 is no limit.");
   f("maxBytesPerDay", max_bytes_per_day, "Piece bytes for one provider in any 24 hours. The default is 0, no limit.")
       .in(schema::unit::bytes);
-  f("maxDeals", max_deals, "Live deals of the whole replication. The default is 0, no limit.").since(2);
-  f("allowedPieces", allowed_pieces, "Only CARs with these piece CIDs get deals. Empty allows all.").since(2);
-  f("allowPadding", allow_padding, "Make deals without approval for pieces that are mostly padding. Operator only.")
-      .since(2);
+  f("maxDeals", max_deals, "Live deals of the whole replication. The default is 0, no limit.");
+  f("allowedPieces", allowed_pieces, "Only CARs with these piece CIDs get deals. Empty allows all.");
+  f("allowPadding", allow_padding, "Make deals without approval for pieces that are mostly padding. Operator only.");
 }
 
 status replication_settings::apply_limits(const records::reader& state, const replication& r,
@@ -63,11 +62,10 @@ void new_replication_request::describe(schema::builder& f) {
   settings.describe(f);
   f("offline", wanted.offline, "The providers get the CARs in another way, such as on disks.");
   f("urlPrefix", wanted.url_prefix, "Providers download PREFIX/DATA_CID.car from another server.");
-  f("urlTemplate", wanted.url, "Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.").since(2);
+  f("urlTemplate", wanted.url, "Providers download this URL, with {PIECE_CID} or {DATA_CID} filled in.");
   f("auction", wanted.auction, "Hand the CARs to the node's auctioneer, which makes the deals.");
-  f("storage", wanted.storage, "The kind of the copies. The default is the node's setting.").since(2);
-  f("encryption", encryption, "On a node that encrypts, `off` is required to send data that is not encrypted.")
-      .since(2);
+  f("storage", wanted.storage, "The kind of the copies. The default is the node's setting.");
+  f("encryption", encryption, "On a node that encrypts, `off` is required to send data that is not encrypted.");
 }
 
 void change_replication_request::describe(schema::builder& f) {
@@ -92,8 +90,7 @@ void new_deal_request::describe(schema::builder& f) {
   f("verified", wanted.verified, "Make a verified deal with the wallet's DataCap.");
   f("duration", wanted.duration, "The default is 519d.").in(schema::unit::epochs);
   f("startDelay", wanted.start_delay, "The time for transfer and sealing. The default is 3d.").in(schema::unit::epochs);
-  f("encryption", encryption, "On a node that encrypts, `off` is required to send data that is not encrypted.")
-      .since(2);
+  f("encryption", encryption, "On a node that encrypts, `off` is required to send data that is not encrypted.");
 }
 
 } // namespace weir::datasets

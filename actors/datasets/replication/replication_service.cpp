@@ -136,7 +136,6 @@ task<replication_view> replication_service::create(const request_context& c, con
   wanted.id = env().world.uuid();
   wanted.created = now();
   wanted.owner = c.who.owner;
-  WEIR_CO_CHECK(warm::check_storage_choice(*newest(), env().archive.get(), wanted.storage));
   if (wanted.dataset.empty() == wanted.path.empty())
     co_return fail(errc::invalid_argument, "Give either `datasetId` or the `path` of CAR files.");
   if (wanted.path.empty()) {

@@ -47,14 +47,14 @@ void replication_view::describe(schema::builder& f) {
   f("startDelay", start_delay, "In epochs; 0 is the node's default.");
   f("maxPending", max_pending);
   f("maxBytesPerDay", max_bytes_per_day);
-  f("maxDeals", limits.max_deals).since(2);
-  f("allowedPieces", limits.pieces, "Empty if all CARs get deals.").since(2);
-  f("allowPadding", limits.allow_padding).since(2);
+  f("maxDeals", limits.max_deals);
+  f("allowedPieces", limits.pieces, "Empty if all CARs get deals.");
+  f("allowPadding", limits.allow_padding);
   f("offline", offline);
   f("auction", auction);
   f("urlPrefix", url_prefix);
-  f("urlTemplate", url).since(2);
-  f("verdict", verdict, "Whether all of its data is safe. Absent with `brief`.").since(2);
+  f("urlTemplate", url);
+  f("verdict", verdict, "Whether all of its data is safe. Absent with `brief`.");
   schema::describe_dates(f, dates);
   f("state", state, "A completed replication is still repaired and renewed.");
   f("problem", problem);
@@ -64,9 +64,9 @@ void replication_view::describe(schema::builder& f) {
   f("inProgress", in_progress, "CARs that have some deals, but too few active ones.");
   f("activeDeals", active_deals);
   f("pendingDeals", pending_deals);
-  f("skipped", skipped, "Entries of the source or the folder that are in no CAR. 0 with `brief`.").since(2);
-  f("skippedPaths", skipped_paths, "The first 1,000 of them.").since(2);
-  f("storage", storage, "The kind of its copies.").since(9);
+  f("skipped", skipped, "Entries of the source or the folder that are in no CAR. 0 with `brief`.");
+  f("skippedPaths", skipped_paths, "The first 1,000 of them.");
+  f("storage", storage, "The kind of its copies.");
 }
 
 } // namespace weir::datasets

@@ -41,7 +41,7 @@ struct created_instance : instance_view {
     instance_view::describe(f);
     f.named("MadeInstance");
     f("token", token);
-    f("tokenExpires", token_expires, "When the token expires; 0 is never.").since(8);
+    f("tokenExpires", token_expires, "When the token expires; 0 is never.");
   }
 };
 

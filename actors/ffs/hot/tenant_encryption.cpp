@@ -6,8 +6,6 @@ namespace weir::ffs {
 
 status check_push_encryption(const records::reader& state, const archive_context* archive, const instance_id& tenant,
                              const cid& root, const cid_config& config) {
-  if (config.cold.enabled || config.cold.encryption != encryption_choice::inherit)
-    WEIR_CHECK(check_choice_available(state, archive, config.cold.encryption));
   WEIR_TRY(const auto entry, state.find<cid_entry>({tenant, root}));
   if (!entry || config.cold.encryption != encryption_choice::on)
     return {};

@@ -71,7 +71,6 @@ result<powergate_state::order> powergate_state::order_of(const push_config& m) {
   bool names_payer = !wish.config.cold.wallet.empty(); // only that needs the records
   WEIR_CHECK(names_payer ? check_push(*d.look(), of, wish.config, parts.limits) : check(wish.config, parts.limits));
   WEIR_CHECK(check_push_encryption(*d.look(), d.archive.get(), of, m.cid, wish.config));
-  WEIR_CHECK(warm::check_storage_choice(*d.look(), d.archive.get(), wish.config.cold.storage));
   WEIR_TRY(auto to, wiring_of(*i));
   return order{std::move(wish), std::move(to)};
 }

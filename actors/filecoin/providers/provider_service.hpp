@@ -19,8 +19,8 @@ struct provider_view : provider {
     f.named("Provider");
     f.record<provider>(*this);
     f("operator", operator_id, "The lowest id among the providers that the same operator runs.");
-    f("host", host, "The host of its first address.").since(7);
-    f("domain", registered_domain, "The registered domain of that host. Empty for an IP address.").since(7);
+    f("host", host, "The host of its first address.");
+    f("domain", registered_domain, "The registered domain of that host. Empty for an IP address.");
   }
 };
 

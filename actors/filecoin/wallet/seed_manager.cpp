@@ -255,11 +255,8 @@ task<bool> seed_manager::retire_replaced_seed(const std::string& words, const fi
     WEIR_CO_TRY(const auto retired, retire_present_seed(*keys_, words));
     if (!retired)
       co_return false;
-    const auto build = [&](const records::reader& state) -> result<transaction_builder> {
+    const auto build = [&](const records::reader&) -> result<transaction_builder> {
       transaction_builder t;
-      const auto available = check_encryption_available(state, host_.env().archive.get());
-      if (!available) // such a cluster has no encrypted piece
-        return available.error().code == errc::no_quorum ? result<transaction_builder>{t} : available.error();
       t.put(*retired);
       t.say(event_kind::archive_changed, "seed");
       return t;
@@ -268,8 +265,7 @@ task<bool> seed_manager::retire_replaced_seed(const std::string& words, const fi
     crash_point("seed.retired");
     // Another request may have installed a seed during the commit.
     const auto present = host_.newest()->get<retired_seed>(keys_->seed().value_or({}).id);
-    if ((present && present->value.successor == line.id())
-        || !check_encryption_available(*host_.newest(), host_.env().archive.get()))
+    if (present && present->value.successor == line.id())
       co_return true;
   }
 }

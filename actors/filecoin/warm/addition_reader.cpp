@@ -15,9 +15,8 @@ std::string batch_nonce(const std::string& set, std::uint64_t number) {
 
 } // namespace
 
-result<std::optional<waiting_copy>> describe_waiting_copy(const records::reader& state, const deal& copy,
-                                                          bool may_batch) {
-  waiting_copy waiting{copy, copy.attempts != 0 || !may_batch ? copy.warm.nonce : ""};
+result<std::optional<waiting_copy>> describe_waiting_copy(const records::reader& state, const deal& copy) {
+  waiting_copy waiting{copy, copy.attempts != 0 ? copy.warm.nonce : ""};
   WEIR_TRY(const auto others, deals_of_piece(state, copy.piece));
   const deal* previous = nullptr;
   for (const auto& other : others) {
@@ -32,7 +31,7 @@ result<std::optional<waiting_copy>> describe_waiting_copy(const records::reader&
         previous = &other;
     }
   }
-  if (previous != nullptr && may_batch) // it was given up, but its permission never expires
+  if (previous != nullptr) // it was given up, but its permission never expires
     waiting.held_nonce = previous->warm.nonce;
   return std::optional{std::move(waiting)};
 }

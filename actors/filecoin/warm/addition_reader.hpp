@@ -17,9 +17,8 @@ struct waiting_copy {
 };
 
 /// Nothing while another deal's permission for the same piece and set is under way, because the two could not tell
-/// their pieces apart. Without `may_batch` every copy holds the nonce of its intent, as earlier versions expect.
-result<std::optional<waiting_copy>> describe_waiting_copy(const records::reader& state, const deal& copy,
-                                                          bool may_batch);
+/// their pieces apart.
+result<std::optional<waiting_copy>> describe_waiting_copy(const records::reader& state, const deal& copy);
 
 struct copy_standing {
   enum class kind : std::uint8_t {

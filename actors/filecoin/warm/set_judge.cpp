@@ -260,7 +260,7 @@ result<transaction_builder> record_proof(const records::reader& state, const set
 result<transaction_builder> with_fees(const records::reader& state, const std::string& set_id, const fee_counts& paid,
                                       epoch now, transaction_builder t) {
   WEIR_TRY(const auto prices, recorded_prices(state));
-  if (!prices) // a cluster with older members cannot store fees either
+  if (!prices)
     return t;
   WEIR_TRY(const auto before, state.get<set_record>(set_id));
   auto after = before.value;

@@ -20,7 +20,7 @@ void set_queue::add(const records::reader& state, const deal& copy) {
     order.emplace(!is_repair(copy, deals_of_piece(state, copy.piece).value_or({})), copy.created, copy.uuid);
 }
 
-result<set_queue::front> set_queue::read_front(service& owner, piece_transfers& transfers, bool may_batch) {
+result<set_queue::front> set_queue::read_front(service& owner, piece_transfers& transfers) {
   const auto state = owner.newest();
   front next;
   for (auto at = order.begin(); at != order.end() && next.ahead.size() < max_ahead;) {
@@ -47,7 +47,7 @@ result<set_queue::front> set_queue::read_front(service& owner, piece_transfers& 
     }
     if (transfers.awaits_file(found->value))
       continue;
-    WEIR_TRY(auto waiting, describe_waiting_copy(*state, found->value, may_batch));
+    WEIR_TRY(auto waiting, describe_waiting_copy(*state, found->value));
     const auto is_twin = [&found](const waiting_copy& other) { return other.copy.piece == found->value.piece; };
     if (waiting && std::ranges::none_of(next.due, is_twin))
       next.due.push_back(*std::move(waiting));

@@ -21,7 +21,7 @@ struct set_queue {
 
   void add(const records::reader& state, const deal& copy);
   /// Drops the copies that have reached the chain or ended, and marks the set for when a permission is due again.
-  result<front> read_front(service& owner, piece_transfers& transfers, bool may_batch);
+  result<front> read_front(service& owner, piece_transfers& transfers);
 
   addition_reader reader;
   std::map<deal_uuid, progress> copies{};

@@ -77,12 +77,6 @@ private:
   set_queue::progress& progress_of(const deal& copy) { return sets_.at(copy.warm.set).copies.at(copy.uuid); }
   std::chrono::milliseconds since(unix_ms time) const { return std::chrono::milliseconds{now().value - time.value}; }
 
-  /// A member below feature level 4 takes each nonce for that of one piece.
-  bool may_batch() const {
-    const auto level_in = env().archive->feature_level;
-    return level_in == nullptr || level_in(*newest()).value_or(0) >= 4;
-  }
-
   /// Marks the set for the end of its wait, if it has one.
   bool is_backing_off(const std::string& set) {
     const auto& queue = sets_.at(set);
@@ -108,7 +102,7 @@ private:
       co_return nothing{};
     WEIR_CO_TRY(const auto set, newest()->get<set_record>(key));
     WEIR_CO_TRY(const auto to, newest()->get<provider>(set.value.provider));
-    WEIR_CO_TRY(const auto found, sets_.at(key).read_front(*this, transfers_, may_batch()));
+    WEIR_CO_TRY(const auto found, sets_.at(key).read_front(*this, transfers_));
     batch next{set.value, to.value.service_url, {}, 0, {}, found.under_way, found.ahead};
     if (sets_.at(key).copies.empty() && !next.set.takes_pieces())
       sets_.erase(key);
@@ -154,7 +148,7 @@ private:
         mark_at(next->set.id, current_epoch() + 5);
       } else if (standing.is == bound) {
         repeated[due[i].held_nonce].push_back(copy);
-      } else if (next->copies.empty() || may_batch()) {
+      } else {
         next->copies.push_back(copy);
       }
     }

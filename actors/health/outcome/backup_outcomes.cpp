@@ -64,9 +64,8 @@ public:
 
   result<outcome_findings> run(const archive_context* archive, bool has_chain) && {
     WEIR_TRY(const auto settings, effective_archive_settings(state_, archive));
-    WEIR_TRY(const bool has_marks, collections::has_coverage_marks(state_, archive));
     has_chain_ = has_chain;
-    uses_marks_ = has_chain && has_marks && settings.catalog;
+    uses_marks_ = has_chain && settings.catalog;
     WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state_, archive, settings.catalog_storage));
     if (const auto interval = settings.catalog_interval; uses_marks_ && !is_warm) // a run's names wait that long
       catalog_days_ = days_of((interval > 0 ? interval : recovery::default_catalog_interval) * epoch_seconds);

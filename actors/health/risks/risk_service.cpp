@@ -88,14 +88,8 @@ public:
 private:
   chain_view& chain() const { return *env().world.chain; }
 
-  std::uint64_t feature_level() const {
-    const auto& archive = env().archive;
-    return archive && archive->feature_level != nullptr ? archive->feature_level(*newest()).value_or(0) : 0;
-  }
-
   status start(const records::reader& state) override {
-    level_ = feature_level();
-    read_due_ = recordable_read_due();
+    read_due_ = chain().evidence().read_due;
     grace_end_ = unix_ms{now().value + chain().grace_period().count()};
     mark(chain_key);
     mark(warm_key);
@@ -112,10 +106,7 @@ private:
   void on_tick(epoch /* now */) override {
     if (is_chain_reported_ && chain().is_current())
       mark(chain_key);
-    // A cluster records no risk until all its members are upgraded.
-    const auto level = feature_level();
-    const bool has_risen = std::exchange(level_, level) != level;
-    if (std::exchange(lacked_head_, false) || has_risen)
+    if (std::exchange(lacked_head_, false))
       std::ignore = start(*newest());
   }
 
@@ -287,11 +278,8 @@ private:
     co_return nothing{};
   }
 
-  /// A cluster below feature level 7 cannot record this risk.
-  epoch recordable_read_due() const { return env().cluster && level_ < 7 ? no_epoch : chain().evidence().read_due; }
-
   task<nothing> check_proof_ages() {
-    read_due_ = recordable_read_due();
+    read_due_ = chain().evidence().read_due;
     WEIR_CO_TRY(const auto proofs, proofs_of_sound_sets(*newest()));
     std::set<std::string> unread;
     for (const auto& [set, proven_at] : proofs) {
@@ -360,7 +348,6 @@ private:
 
   car_supplier_actor supplier_;
   unix_ms grace_end_;
-  std::uint64_t level_ = 0;
   epoch read_due_ = no_epoch; ///< at which `unread_sets_` were found, and the pieces are surveyed
   std::set<std::string> unread_sets_;
   bool is_chain_reported_ = false, lacks_warm_funds_ = false;

@@ -59,10 +59,8 @@ task<pin_object_view> pin_service::commit_object(const request_context& c, const
   const auto storage = first_choice(limits.storage, into ? into->value.storage : storage_choice::inherit);
   WEIR_CO_TRY(const bool is_warm, warm::resolves_to_warm(*newest(), env().archive.get(), storage));
   warm::inherit_storage(is_warm ? storage_choice::warm : storage, fetch.providers, fetch.copies);
-  if (!fetch.is_public) {
+  if (!fetch.is_public)
     fetch.encryption = into ? into->value.encryption : encryption_choice::inherit;
-    WEIR_CO_CHECK(check_choice_available(*newest(), env().archive.get(), fetch.encryption));
-  }
   request.owner = fetch.owner;
   request.id = fetch.id;
   // Requests of the same millisecond get different keys, so that their commits do not conflict.

@@ -20,14 +20,6 @@ inline status require_new_base(const records::reader& state, records::transactio
   return {};
 }
 
-/// Whether records can hold name lists, segments, forks and users' changes. Not in a cluster with older members.
-inline result<bool> has_history_fields(const records::reader& state, const archive_context& archive) {
-  if (archive.feature_level == nullptr)
-    return true;
-  WEIR_TRY(const auto level, archive.feature_level(state));
-  return level >= 4;
-}
-
 inline constexpr const char* catalog_local_table = "catalog";
 inline constexpr const char* catalog_restored_key = "restored";
 

@@ -21,7 +21,7 @@ std::string member_abilities::text() const {
 }
 
 member_abilities member_abilities::parse(std::string_view text) {
-  member_abilities found{.is_reported = !text.empty()};
+  member_abilities found;
   while (!text.empty()) {
     auto word = text.substr(0, text.find(','));
     text.remove_prefix(std::min(word.size() + 1, text.size()));

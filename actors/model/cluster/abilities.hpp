@@ -15,16 +15,15 @@ namespace weir::cluster {
 struct cluster_context;
 
 struct member_abilities {
-  bool is_reported = false; ///< false for a member of an earlier release, which is assumed to have the next two
-  bool has_chain = true;    ///< it receives the chain's current heads
-  bool can_write = true;    ///< its disk accepts writes and has room
+  bool has_chain = true; ///< it receives the chain's current heads
+  bool can_write = true; ///< its disk accepts writes and has room
   /// Whether it sees the source of a data set, by `short_dataset_id`. Lacks the data sets that it has not checked.
   std::map<std::string, bool> sources{};
   bool reads_contracts = true; ///< false once its endpoint has failed twice to read those of warm storage
 
   /// The value of the heartbeat's metric, such as "chain,-disk,1f3a9c02,-77b0e4d1".
   std::string text() const;
-  /// An empty text is that of an earlier release. Unknown words are ignored.
+  /// Unknown words are ignored.
   static member_abilities parse(std::string_view text);
 };
 
@@ -40,7 +39,7 @@ std::string short_dataset_id(const std::string& dataset_id);
 std::optional<member_abilities> abilities_of(const cluster_context& cluster, const member_id& id);
 
 enum class source_access : std::uint8_t {
-  unknown, ///< the member does not respond, runs an earlier release, lacks the role core, or has not checked yet
+  unknown, ///< the member does not respond, lacks the role core, or has not checked yet
   readable,
   missing,
 };

@@ -1,6 +1,7 @@
 #pragma once
 // The entries of the replicated log, and the shared records that only consensus and membership use.
 #include "actors/model/cluster/tables.hpp"
+#include "messages/types/feature_levels.hpp"
 
 namespace weir::cluster {
 
@@ -35,11 +36,11 @@ struct entry_body {
 
 /// Every replicated transaction writes this record, so the journal stores it atomically with the transaction.
 struct log_position {
-  static constexpr std::uint32_t version = 2; ///< written from feature level 2 on
+  static constexpr std::uint32_t version = 2;
   static constexpr const char* key = "position";
   std::uint64_t index = 0;
   std::uint64_t done = 0; ///< transactions of that entry, including refused ones
-  std::uint64_t hash = 0; ///< of every transaction that was committed from feature level 2 on; never 0 there
+  std::uint64_t hash = 0; ///< of every transaction since the first that had one; 0 in the oldest logs
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -48,10 +49,6 @@ struct log_position {
     v("hash", s.hash, 2);
   }
 };
-
-/// Raise it in a release that adds a table, an event or a record version, and describe the last one in
-/// feature_gate.cpp.
-inline constexpr std::uint64_t supported_feature_level = 9;
 
 /// The feature level: the newest formats that every member supports. Without this record it is 1.
 struct cluster_level {

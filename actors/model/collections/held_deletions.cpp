@@ -1,6 +1,5 @@
 #include "actors/model/collections/held_deletions.hpp"
 
-#include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_attributes.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -17,16 +16,6 @@ namespace weir::collections {
 namespace {
 
 constexpr std::string_view unrecovered_header = "x-weir-unrecovered";
-
-/// A cluster below this feature level has members that do not know the tables.
-result<bool> can_hold_deletions(const records::reader& state) {
-  constexpr std::uint64_t first_level = 6;
-  WEIR_TRY(const auto identity, state.find<cluster::cluster_identity>(cluster::cluster_identity::key));
-  if (!identity)
-    return true;
-  WEIR_TRY(const auto level, state.find<cluster::cluster_level>(cluster::cluster_level::key));
-  return level && level->value.level >= first_level;
-}
 
 result<bool> has_provider_copies(const records::reader& state, const content& c) {
   if (c.state == content_state::active || c.state == content_state::degraded)
@@ -88,8 +77,7 @@ status hold_deletion(const records::reader& state, const collection& parent, ent
     WEIR_TRY(const auto earlier, oldest_held_deletion(state, parent.id));
     matters = earlier.has_value();
   }
-  WEIR_TRY(const bool is_held, matters ? can_hold_deletions(state) : result<bool>{false});
-  if (!is_held)
+  if (!matters)
     return {};
   drop_long_part_lists(removed.entry);
   const auto written = time_of_write(c, removed.entry, when.time);

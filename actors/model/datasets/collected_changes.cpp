@@ -8,20 +8,6 @@
 
 namespace weir::datasets {
 
-result<bool> can_compare_ctimes(const records::reader& state, const archive_context* archive) {
-  if (archive == nullptr || archive->feature_level == nullptr)
-    return true;
-  WEIR_TRY(const auto level, archive->feature_level(state));
-  return level >= 9;
-}
-
-result<bool> can_collect_changes(const records::reader& state, const archive_context* archive) {
-  if (archive == nullptr || archive->feature_level == nullptr)
-    return true;
-  WEIR_TRY(const auto level, archive->feature_level(state));
-  return level >= 8;
-}
-
 status begin_wait(const records::reader& state, dataset& set, std::uint64_t seconds, epoch now, unix_ms time) {
   constexpr std::size_t max_waiting_cars = 16; // there are several only while their files cannot be read
   auto& wait = set.wait;

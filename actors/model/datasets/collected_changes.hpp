@@ -10,11 +10,6 @@
 
 namespace weir::datasets {
 
-/// Whether all members of a cluster can read the file lists that tell versions apart by their ctime.
-result<bool> can_compare_ctimes(const records::reader& state, const archive_context* archive);
-/// Whether the records can hold a wait and a path list. Not in a cluster with older members.
-result<bool> can_collect_changes(const records::reader& state, const archive_context* archive);
-
 /// For the start of a scan whose changes may wait for `seconds`. A wait that is open keeps an earlier end. Nothing
 /// waits in a data set without a replication, because nothing is bought for it.
 status begin_wait(const records::reader& state, dataset& set, std::uint64_t seconds, epoch now, unix_ms time);

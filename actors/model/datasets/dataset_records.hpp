@@ -29,7 +29,7 @@ struct rescan_request {
   std::uint32_t scan = 0;
   /// The files of a CAR that gets a permit are planned again, or leave the index if the source no longer has them.
   car_release release;
-  bool compares = false; ///< it looks for moved files; needs `can_collect_changes`, as do the following
+  bool compares = false; ///< it looks for moved files
   bool drops_vanished = false, allow_empty = false;
   std::uint64_t max_wait = 0; ///< seconds; with 0, what waits is bought too
 };

@@ -5,12 +5,6 @@
 namespace weir {
 
 result<bool> is_data_reduction_on(const records::reader& state, const archive_context* archive) {
-  constexpr std::uint64_t first_level = 8;
-  if (archive != nullptr && archive->feature_level != nullptr) {
-    WEIR_TRY(const auto level, archive->feature_level(state));
-    if (level < first_level)
-      return false;
-  }
   WEIR_TRY(const auto settings, effective_archive_settings(state, archive));
   return settings.data_reduction;
 }

@@ -6,8 +6,8 @@
 
 namespace weir {
 
-/// Whether the setting applies to new data. The caller checks that the data is encrypted and warm. It is false in a
-/// cluster below feature level 8. Data that was stored with it stays readable without it. `archive` may be null.
+/// Whether the setting applies to new data. The caller checks that the data is encrypted and warm. Data that
+/// was stored with it stays readable without it. `archive` may be null.
 result<bool> is_data_reduction_on(const records::reader& state, const archive_context* archive);
 
 } // namespace weir

@@ -58,19 +58,4 @@ result<bool> is_encrypted_content(const records::reader& state, const archive_co
   return should_encrypt(state, archive, c, of_bucket);
 }
 
-status check_encryption_available(const records::reader& state, const archive_context* archive) {
-  if (archive == nullptr || archive->feature_level == nullptr)
-    return {};
-  WEIR_TRY(const auto level, archive->feature_level(state));
-  if (level >= 2)
-    return {};
-  return fail(errc::no_quorum, "Encryption needs a feature that some members of the cluster lack. Upgrade all members, "
-                               "or remove those that are gone.");
-}
-
-status check_choice_available(const records::reader& state, const archive_context* archive, encryption_choice choice) {
-  WEIR_TRY(const bool encrypt, resolves_to_encryption(state, archive, choice));
-  return encrypt || choice != encryption_choice::inherit ? check_encryption_available(state, archive) : status{};
-}
-
 } // namespace weir

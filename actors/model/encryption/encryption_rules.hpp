@@ -36,9 +36,4 @@ result<bool> is_encrypted_content(const records::reader& state, const archive_co
 result<bool> should_encrypt(const records::reader& state, const archive_context* archive, const content& c,
                             encryption_choice of_bucket);
 
-/// errc::no_quorum while the cluster has a member that cannot encrypt, and would pack everything plain as the leader.
-status check_encryption_available(const records::reader& state, const archive_context* archive);
-/// The same for data with this choice, unless it has none and the node does not encrypt.
-status check_choice_available(const records::reader& state, const archive_context* archive, encryption_choice choice);
-
 } // namespace weir

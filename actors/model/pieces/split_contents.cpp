@@ -8,12 +8,8 @@ namespace weir {
 
 result<std::set<content_id>> find_split_contents(const records::reader& state, const archive_context* archive,
                                                  const piece& p) {
-  constexpr std::uint64_t first_level = 9; // an older member takes every old place for the whole content
   std::set<content_id> found, seen;
   if (!p.encrypted || archive == nullptr)
-    return found;
-  WEIR_TRY(const auto level, archive->feature_level != nullptr ? archive->feature_level(state) : first_level);
-  if (level < first_level)
     return found;
   std::set<cid> roots;
   WEIR_TRY(const auto keys, records::loose_keys_of_piece(state, p.cid));

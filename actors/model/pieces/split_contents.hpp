@@ -8,7 +8,7 @@
 namespace weir {
 
 /// The live contents that have one of several parts in the piece, and the whole ones whose blocks those reuse. Empty
-/// for a plain piece, which has no name list to say where the other parts are, and in a cluster with older members.
+/// for a plain piece, which has no name list to say where the other parts are.
 result<std::set<content_id>> find_split_contents(const records::reader& state, const archive_context* archive,
                                                  const piece& p);
 

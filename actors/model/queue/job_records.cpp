@@ -112,12 +112,11 @@ result<transaction_builder> with_failure_alert(const records::reader& state, con
   batch.add(std::move(t));
   WEIR_TRY(const auto before, lasting_failure(state, job));
   WEIR_TRY(const auto after, lasting_failure(batch, job));
-  WEIR_TRY(const bool is_upgraded, records::groups_available(state)); // earlier members may lack these events
   auto joined = std::move(batch).take();
   const auto cause = fact("cause", std::string{"job-failing"});
-  if (is_upgraded && after && !before)
+  if (after && !before)
     joined.say(event_kind::risk_raised, "job/" + job.name, job.owner, {cause, fact("message", after->message)});
-  if (is_upgraded && before && !after)
+  if (before && !after)
     joined.say(event_kind::risk_cleared, "job/" + job.name, job.owner, {cause});
   return joined;
 }

@@ -90,10 +90,8 @@ status replicate_contents(const domain& d, const records::reader& state, std::sp
                           transaction_builder& t) {
   if (!d.cluster)
     return {};
-  WEIR_TRY(const bool has_batches, records::groups_available(state));
   const auto replicate_alone = [&](const content& c) {
-    if (has_batches)
-      t.must_be_absent<batched_content>(c.id);
+    t.must_be_absent<batched_content>(c.id);
     return replicate(
         *d.cluster, state,
         {.id = content_object(c.id), .owner = c.owner, .root = c.cid, .size = c.dag_size, .reason = "stored"}, true, t);
@@ -104,7 +102,7 @@ status replicate_contents(const domain& d, const records::reader& state, std::sp
     if (is_replicated(state, object))
       continue;
     WEIR_TRY(const auto earlier_copy, state.find<replica>({object, d.cluster->self})); // it may be releasing
-    if (has_batches && !earlier_copy)
+    if (!earlier_copy)
       batchable.push_back(&c);
     else
       WEIR_CHECK(replicate_alone(c));

@@ -44,7 +44,7 @@ private:
 /// Records that this member has the blocks. It does nothing on a node that is alone, or for a content that is
 /// replicated already.
 status replicate_content(const domain& d, const records::reader& state, const content& c, transaction_builder& t);
-/// The same for the contents of one transaction. Small ones share batches if the cluster's feature level allows it.
+/// The same for the contents of one transaction. Small ones share batches.
 status replicate_contents(const domain& d, const records::reader& state, std::span<const content> contents,
                           transaction_builder& t);
 

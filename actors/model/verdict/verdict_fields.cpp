@@ -39,12 +39,12 @@ type unknown_time_type() {
 WEIR_DEFINE_SCHEMA_TYPE(data_verdict, verdict_type())
 
 void describe_dates(builder& f, verdict_dates& dates) {
-  f("asOf", dates.as_of, as_of_help).since(3);
-  f("keptUntil", dates.kept_until, kept_until_help).since(3);
+  f("asOf", dates.as_of, as_of_help);
+  f("keptUntil", dates.kept_until, kept_until_help);
 }
 
 void describe_verdict(builder& f, data_verdict& verdict, verdict_dates& dates) {
-  f("verdict", verdict, verdict_help).since(2);
+  f("verdict", verdict, verdict_help);
   describe_dates(f, dates);
 }
 
@@ -56,9 +56,9 @@ void describe_assessment(builder& f, assessment& found) {
 void describe_verdict(builder& f, content& record) {
   static const type computed = computed_verdict_type();
   static const type unknown_time = unknown_time_type();
-  f.add("verdict", &record, computed, verdict_help).since(2);
-  f.add("asOf", &record, unknown_time, as_of_help).since(3);
-  f.add("keptUntil", &record, unknown_time, kept_until_help).since(3);
+  f.add("verdict", &record, computed, verdict_help);
+  f.add("asOf", &record, unknown_time, as_of_help);
+  f.add("keptUntil", &record, unknown_time, kept_until_help);
 }
 
 } // namespace weir::schema

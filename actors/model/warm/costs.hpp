@@ -8,7 +8,7 @@ namespace weir::warm {
 /// Budgets and the forecast look back this far.
 inline constexpr epoch_delta fee_window = 30 * epochs_per_day;
 
-/// The prices at the last reading of the account. None before the first, and in a cluster below feature level 4.
+/// The prices at the last reading of the account. None before the first.
 result<std::optional<price_list>> recorded_prices(const records::reader& state);
 price_list prices_of(const account_record& account);
 account_costs costs_with_prices(const price_list& prices);

@@ -4,34 +4,11 @@
 
 namespace weir::warm {
 
-namespace {
-
-result<bool> cluster_knows_warm_storage(const records::reader& state, const archive_context* archive) {
-  if (archive == nullptr || archive->feature_level == nullptr)
-    return true;
-  WEIR_TRY(const auto level, archive->feature_level(state));
-  return level >= 2;
-}
-
-} // namespace
-
 result<bool> resolves_to_warm(const records::reader& state, const archive_context* archive, storage_choice choice) {
   if (choice != storage_choice::inherit)
     return choice == storage_choice::warm;
   WEIR_TRY(const auto settings, effective_archive_settings(state, archive));
-  if (settings.storage != storage_choice::warm)
-    return false;
-  return cluster_knows_warm_storage(state, archive);
-}
-
-status check_storage_choice(const records::reader& state, const archive_context* archive, storage_choice choice) {
-  if (choice == storage_choice::inherit)
-    return {};
-  WEIR_TRY(const bool is_known, cluster_knows_warm_storage(state, archive));
-  if (is_known)
-    return {};
-  return fail(errc::no_quorum, "The choice of storage needs a feature that some members of the cluster lack. Upgrade "
-                               "all members, or remove those that are gone.");
+  return settings.storage == storage_choice::warm;
 }
 
 void make_warm(provider_filter& filter, std::uint32_t& copies) {

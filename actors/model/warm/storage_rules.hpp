@@ -15,8 +15,6 @@ inline bool is_warm(const content& c) {
 
 /// Applies the node's setting to `inherit`. `archive` may be null.
 result<bool> resolves_to_warm(const records::reader& state, const archive_context* archive, storage_choice choice);
-/// errc::no_quorum for a choice other than `inherit` while some members of the cluster cannot store it.
-status check_storage_choice(const records::reader& state, const archive_context* archive, storage_choice choice);
 
 /// Makes it a warm content. The market's default number of copies becomes that of Warm Storage, unless the content
 /// was warm already.

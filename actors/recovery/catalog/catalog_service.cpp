@@ -29,13 +29,9 @@ constexpr epoch_delta withdrawal_delay = 20;
 /// A base is begun again when its next segment cannot be written. After this many, each segment waits for that gap.
 constexpr std::ptrdiff_t max_quick_bases = 2;
 
-result<transaction_builder> start_lineage(const records::reader& state, const archive_context& archive,
-                                          catalog_state next) {
+result<transaction_builder> start_lineage(const records::reader& state, const catalog_state& next) {
   transaction_builder t;
   WEIR_TRY(const auto found, state.find<catalog_state>(catalog_state::key));
-  WEIR_TRY(const bool has_fields, has_history_fields(state, archive));
-  if (!has_fields)
-    next = {next.generation, next.lineage};
   if (!found)
     t.create(next);
   else if (found->value.lineage != next.lineage)
@@ -208,7 +204,7 @@ private:
   }
 
   task<nothing> commit_generation(const catalog_state& next) const {
-    return commit([this, next](const records::reader& state) { return start_lineage(state, *env().archive, next); });
+    return commit([next](const records::reader& state) { return start_lineage(state, next); });
   }
 
   /// With `is_chosen`, the operator has preferred this history to another, which counts as its newest change.

@@ -55,12 +55,8 @@ private:
 
   void on_event(const event&) override { mark("limits"); }
 
-  task<nothing> reconcile(const std::string& key) override {
-    WEIR_TRY(const bool is_supported, has_history_fields(*newest(), *env().archive));
-    if (is_supported)
-      return commit([this](const records::reader& state) { return record_limits(state, *env().archive); });
-    mark_at(key, current_epoch() + epochs_per_day / 24); // the other members may be upgraded by then
-    return nothing{};
+  task<nothing> reconcile(const std::string& /* key */) override {
+    return commit([this](const records::reader& state) { return record_limits(state, *env().archive); });
   }
 };
 

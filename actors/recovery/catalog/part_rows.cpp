@@ -89,10 +89,6 @@ result<bool> write_row_with_file(const row_source& from, const mutation& row, pa
   return true;
 }
 
-bool is_in_part(const row_source& from, table_id table) {
-  return is_in_catalog(table) || (from.with_indexes && records::is_index(table));
-}
-
 /// Skips the rows that are written again after `until`, which a later call writes. Collections are not skipped: the
 /// usage account needs them before their entries.
 status write_rows_at(const row_source& from, const std::set<std::string>& positions, revision until, part_writer& out) {
@@ -118,7 +114,7 @@ result<std::string> write_base_rows(const row_source& from, const row_range& ran
   const auto goes_on = [&] { return written && *written && (last.empty() || last != range.last); };
   for (auto number = first_table; goes_on() && number <= UINT8_MAX; ++number) {
     const auto table = static_cast<table_id>(number);
-    if (!is_in_part(from, table))
+    if (!is_in_catalog(table))
       continue;
     const records::scan_range rest{{}, number == first_table ? range.after.substr(1) : std::string{}};
     WEIR_CHECK(from.state.scan_raw(table, rest, [&](std::string_view key, std::string_view value, revision) {
@@ -140,7 +136,7 @@ status write_changed_rows(const row_source& from, const records::record_store& s
   const auto until = from.state.at();
   WEIR_CHECK(each_transaction(store, after, until, from.stopping, [&](const committed_ptr& t) -> result<bool> {
     for (const auto& m : t->mutations)
-      if (auto position = row_position(m.table, m.key); is_in_part(from, m.table) && (last.empty() || position <= last))
+      if (auto position = row_position(m.table, m.key); is_in_catalog(m.table) && (last.empty() || position <= last))
         positions.insert(std::move(position));
     if (positions.size() >= from.max_keys)
       WEIR_CHECK(write_rows_at(from, std::exchange(positions, {}), t->rev, out));

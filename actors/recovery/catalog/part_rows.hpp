@@ -12,7 +12,6 @@ struct row_source {
   const records::reader& state;
   const std::filesystem::path& data; ///< the data folder
   const std::atomic<bool>& stopping;
-  bool with_indexes = false;     ///< for the members of a cluster that do not derive them
   std::size_t max_keys = 20'000; ///< of changed rows in memory, besides those of one transaction
 };
 

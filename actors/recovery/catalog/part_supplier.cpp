@@ -199,8 +199,7 @@ struct part_draft {
     };
     const auto written = [&]() -> status {
       WEIR_TRY(auto writer, begin(chosen, sink));
-      if (!source.with_indexes)
-        WEIR_CHECK(writer.omit_indexes());
+      WEIR_CHECK(writer.omit_indexes());
       WEIR_CHECK(add_rows(writer));
       return writer.finish();
     }();
@@ -317,7 +316,6 @@ private:
     auto now = clock_();
     now.head = state.at();
     WEIR_TRY(header.part.changed, newest_user_change(store, survey, now, *stopping_));
-    WEIR_TRY(const bool has_fields, has_history_fields(state, archive_));
 
     auto room = facts.is_marker ? carrier.max_room : carrier.free_room;
     if (facts.is_warm && !facts.is_marker) {
@@ -327,18 +325,15 @@ private:
         return optional_part{};
       WEIR_TRY(room, room_in_warm_piece(state, carrier, current));
     }
-    WEIR_TRY(const bool derives_indexes, records::groups_available(state)); // both need the same feature level
-    const row_source source{state, data_, *stopping_, !derives_indexes};
+    const row_source source{state, data_, *stopping_};
     part_draft draft{store, outgrown_, source, keys.catalog, std::move(header), carrier, room, room, facts.is_marker};
-    draft.may_split = facts.is_marker && has_fields && room >= min_segment_room;
+    draft.may_split = facts.is_marker && room >= min_segment_room;
     if (facts.is_warm && !facts.is_marker)
       draft.base_room = std::min(room, std::max(small_base_size, facts.data_size / warm_data_per_base_byte));
     auto chain = draft.may_split ? unfinished_base(survey) : part_chain{};
     if (chain.empty() && !facts.wants_base)
       chain = current_chain(survey);
     auto part = draft.after(chain);
-    if (part && *part && !has_fields)
-      (*part)->part.changed = {};
     if (part && !*part && facts.is_marker)
       return fail(errc::too_large,
                   "The catalog does not fit into the largest piece. Raise --max-piece, or allow providers that take "

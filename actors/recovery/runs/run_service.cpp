@@ -303,11 +303,6 @@ private:
       tracked_.erase(key);
       co_return to_result(save_count(key, std::nullopt));
     }
-    if (const auto level_in = env().archive->feature_level; level_in != nullptr) {
-      WEIR_CO_TRY(const auto level, level_in(*newest()));
-      if (level < 7) // the first run after the upgrade starts another pass
-        co_return nothing{};
-    }
     WEIR_CO_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
     tracked_[key].is_waiting = settings.catalog;
     if (settings.catalog)
@@ -450,12 +445,11 @@ private:
     tracked_[id.value].is_waiting = found.safety.has_later_changes;
     if (found.uncarried != revision{})
       WEIR_AWAIT_CHECK(request_part(found.uncarried));
-    WEIR_CO_TRY(const bool has_both, collections::has_coverage_marks(*newest(), env().archive.get()));
-    const auto note_safe = [&found, has_both](run_marks& marks) {
+    const auto note_safe = [&found](run_marks& marks) {
       if (found.safety.safe)
         marks.safe_run = std::max(marks.safe_run, collections::first_equal_run(*found.safety.safe));
-      if (const auto& run = found.safety.recoverable; has_both)
-        marks.recoverable_run = run ? collections::first_equal_run(*run) : 0;
+      const auto& run = found.safety.recoverable;
+      marks.recoverable_run = run ? collections::first_equal_run(*run) : 0;
     };
     WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return change_run_marks(state, id, note_safe); }));
     co_return nothing{};

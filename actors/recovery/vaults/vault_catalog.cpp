@@ -38,8 +38,7 @@ result<vault_part> write_part_after(vault_store& store, const records::record_st
       return sink(data);
     };
     WEIR_TRY(auto writer, recovery::part_writer::create(header, key, counting));
-    if (!order.source.with_indexes)
-      WEIR_CHECK(writer.omit_indexes());
+    WEIR_CHECK(writer.omit_indexes());
     if (part.is_base())
       WEIR_CHECK(recovery::write_base_rows(order.source, {}, writer));
     else

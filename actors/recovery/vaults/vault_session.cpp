@@ -221,8 +221,7 @@ result<part_outcome> vault_session::write_part(const vault_survey& found, bool h
   if (coverage.loses_run && is_whole_chain(*chain_))
     return part_outcome{};
 
-  WEIR_TRY(const bool derives_indexes, records::groups_available(state));
-  const part_order order{{state, data_, *env_.stopping, !derives_indexes},
+  const part_order order{{state, data_, *env_.stopping},
                          header,
                          extends ? std::span<const vault_part>{*chain_} : std::span<const vault_part>{},
                          parts_.empty() ? 1 : parts_.back().number + 1,

@@ -25,7 +25,7 @@ public:
   void on_read(const event& e);
   task<nothing> request(const check_piece_copies& q);
   /// Adds the range of the piece's last failed read, which its other providers are asked for too. The deal of the
-  /// provider that failed stores it, except in a cluster below feature level 7.
+  /// provider that failed stores it.
   void add_failed_range(const cid& piece_id, std::vector<checked_range>& probes) const;
 
 private:

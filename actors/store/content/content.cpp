@@ -57,7 +57,6 @@ struct content_actor_state {
                   "The number of copies must be between 1 and " + std::to_string(options.max_copies) + ".",
                   std::to_string(wanted.copies), std::to_string(options.max_copies));
     WEIR_CHECK(check_bucket(wanted));
-    WEIR_CHECK(check_choice_available(*d.look(), d.archive.get(), wanted.encryption));
     content_id id{d.world.uuid()};
     WEIR_CHECK(ledger->start_upload(id));
     auto worker = spawn_upload(self->system(), d, ledger, {id, wanted, options});

@@ -35,7 +35,6 @@ public:
 
 private:
   task<nothing> on_seed_shown(const request_context& c, const note_seed_shown& q) {
-    WEIR_CHECK(check_encryption_available(*newest(), env().archive.get()));
     auto build = [&q](const records::reader& state) {
       return store_archive_setting(state, &archive_settings::shown_seed, q.seed, "shown-seed");
     };
@@ -55,7 +54,6 @@ private:
   }
 
   task<std::uint64_t> on_reencrypt(const request_context& c, const reencrypt_contents& q) {
-    WEIR_CO_CHECK(check_encryption_available(*newest(), env().archive.get()));
     if (std::exchange(is_reencrypting_, true))
       co_return fail(errc::precondition, "Other contents are being encrypted. Try again when that has finished.");
     WEIR_AWAIT_RESULT(auto encrypted, reencrypt(c, q));

@@ -19,7 +19,7 @@ struct note_seed_shown {
 };
 
 /// Stores the setting `data-reduction`. errc::precondition if the node was started with the opposite, which its next
-/// start would store again. errc::no_quorum for turning it on in a cluster below feature level 8.
+/// start would store again.
 struct set_data_reduction {
   static constexpr auto service = service_ids::encryption;
   using response = nothing;

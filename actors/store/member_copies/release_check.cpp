@@ -19,9 +19,6 @@ status check_can_verify(const cluster_context& cluster, const member_id& id) {
     return {};
   if (report == reports->end() || !report->second.responsive)
     return fail(errc::unreachable, "The member does not respond.", id);
-  // The revision metric and `verify_method` came with the same release.
-  if (value_of(report->second.metrics, metrics::revision).empty())
-    return fail(errc::unsupported, "The member cannot verify its copies until it is upgraded.", id);
   return {};
 }
 

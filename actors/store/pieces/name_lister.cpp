@@ -41,7 +41,6 @@ result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket
   WEIR_TRY(const auto settings, effective_archive_settings(state, d.archive.get()));
   if (settings.catalog)
     made.header_.generation = history ? history->value.generation : 1;
-  WEIR_TRY(made.may_record_, recovery::has_history_fields(state, *d.archive));
   made.carrier_ = std::make_unique<name_carrier>(
       *d.commits.records, state, made.header_.lineage,
       [added = made.added_](const content_id& id) { return std::ranges::binary_search(*added, id); });
@@ -127,7 +126,7 @@ carried_names name_lister::carry(const planned_segment& car, std::uint64_t room)
 
 listed_names name_lister::origin_of(const planned_segment& car) const {
   const auto is_truncated = [this](const planned_part& part) { return truncated_.contains(part.number); };
-  if (!may_record_ || std::ranges::any_of(car.contents, is_truncated))
+  if (std::ranges::any_of(car.contents, is_truncated))
     return {};
   return {header_.lineage, header_.at};
 }

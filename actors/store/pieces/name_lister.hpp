@@ -29,7 +29,7 @@ public:
   status write(const planned_segment& car, const byte_sink& out) const;
   /// Lines of at most `room` bytes with the names that contents of other pieces have got. Call it after all `add`.
   carried_names carry(const planned_segment& car, std::uint64_t room);
-  /// For the piece's record. It is empty if the list lacks a name, or if older members could not read the record.
+  /// For the piece's record. It is empty if the list lacks a name.
   listed_names origin_of(const planned_segment& car) const;
 
 private:
@@ -39,7 +39,6 @@ private:
 
   snapshot state_;
   encrypted::name_list_header header_;
-  bool may_record_ = false;
   std::shared_ptr<std::vector<content_id>> added_ = std::make_shared<std::vector<content_id>>();
   std::unique_ptr<name_carrier> carrier_;
   /// For each content its line, and then those of its names. A reference precedes its first name in each collection.

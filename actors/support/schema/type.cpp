@@ -1,5 +1,6 @@
 #include "actors/support/schema/type.hpp"
 
+#include "messages/types/feature_levels.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -113,8 +114,8 @@ field& builder::add(std::string_view name, const void* member, const type& of, s
 }
 
 std::uint8_t builder::level_of(int record_version) const {
-  const auto first = std::ranges::lower_bound(level_versions_, static_cast<std::uint32_t>(record_version));
-  return static_cast<std::uint8_t>(1 + (first - level_versions_.begin()));
+  const bool is_new = previous_level_version_ && std::cmp_greater(record_version, *previous_level_version_);
+  return is_new ? cluster::supported_feature_level : 0;
 }
 
 void builder::drop_hidden(std::size_t first) {

@@ -51,7 +51,7 @@ struct field {
   bool is_in_query = false;           ///< although the operation has a body
   bool is_whole_body = false;
   bool accepts_single = false; ///< a list that also accepts one bare item
-  std::uint8_t level = 1;      ///< the feature level from which the members of a cluster have it
+  std::uint8_t level = 0;      ///< the feature level that adds it; 0 if the previous level has it
   schema::unit counts = unit::none;
   std::optional<std::pair<std::int64_t, std::int64_t>> bounds{};
   std::size_t max_items = std::numeric_limits<std::size_t>::max();
@@ -153,10 +153,10 @@ public:
   void record(Record& r) {
     history_ = &history_type(type_of<typename states_of<Record>::type>());
     const auto first = type_.fields.size();
-    if constexpr (requires { Record::level_versions; })
-      level_versions_ = Record::level_versions;
+    if constexpr (requires { Record::previous_level_version; })
+      previous_level_version_ = Record::previous_level_version;
     Record::fields(r, *this);
-    level_versions_ = {};
+    previous_level_version_.reset();
     drop_hidden(first);
   }
   /// Adds a nested object whose members are members of this one. `fill` takes the nested builder.
@@ -179,7 +179,7 @@ private:
   void drop_hidden(std::size_t first);
   std::uint8_t level_of(int record_version) const;
 
-  std::span<const std::uint32_t> level_versions_;
+  std::optional<std::uint32_t> previous_level_version_; ///< of the record whose fields are being added
   type& type_;
   const void* object_;
   const type* history_ = nullptr;

@@ -1,6 +1,5 @@
 #include "node/api/s3/multipart_checksum.hpp"
 
-#include "actors/cluster/consensus/feature_gate.hpp"
 #include "adapters/http/ranges.hpp"
 #include "messages/types/base64.hpp"
 #include "messages/types/text.hpp"
@@ -107,9 +106,7 @@ result<std::vector<entry_header>> completion_headers(const s3_call& c, const mul
   std::string of_parts;
   for (const auto& part : parts)
     of_parts.append(of_parts.empty() ? "" : ",").append(part.checksum, part.checksum.find(':') + 1);
-  // A member of feature level 1 would send an internal header to its clients.
-  WEIR_TRY(const auto level, cluster::feature_level_in(*c.newest()));
-  if (of_parts.size() <= max_part_checksum_bytes && (!c.node->cluster || level >= 2))
+  if (of_parts.size() <= max_part_checksum_bytes)
     headers.push_back({part_checksums_header, std::move(of_parts)});
   return headers;
 }

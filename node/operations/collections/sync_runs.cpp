@@ -2,7 +2,6 @@
 #include "actors/collections/sync_runs.hpp"
 #include "actors/collections/coverage_loss.hpp"
 
-#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/model/queue/job_progress.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "messages/types/units.hpp"
@@ -114,9 +113,6 @@ struct mounts_view {
 result<mounts_view> mount_points(const context& c, const mounts_request& q) {
   const auto state = c.newest();
   WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
-  WEIR_TRY(const auto level, c.node->cluster ? cluster::feature_level_in(*state) : result<std::uint64_t>{6});
-  if (level < 6) // the caller's next request may reach a member that refuses `mountPoints`
-    return fail(errc::unsupported, "Mount points are recorded once all members of the cluster are upgraded.");
   WEIR_TRY(const auto found, collections::mount_points_of(*state, parent.id, q.origin));
   return mounts_view{found.has_value(), found.value_or(std::vector<std::string>{})};
 }

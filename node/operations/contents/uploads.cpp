@@ -19,9 +19,8 @@ void placement_options::describe(schema::builder& f) {
   f("excludeProviders", excluded, "Never use these providers.");
   f("allowPadding", allow_padding, "Make deals even for a piece that is over 90% padding. Operator only.");
   f("encryption", encryption,
-    "Whether providers get the data encrypted. The default is the bucket's or node's setting.")
-      .since(2);
-  f("storage", storage, "The kind of the copies. The default is the bucket's or node's setting.").since(2);
+    "Whether providers get the data encrypted. The default is the bucket's or node's setting.");
+  f("storage", storage, "The kind of the copies. The default is the bucket's or node's setting.");
 }
 
 result<provider_filter> placement_options::checked(const caller& who) const {
@@ -50,7 +49,6 @@ namespace {
 status choose_upload_storage(const context& c, const upload_request& q, storage_choice required, open_upload& opened) {
   const auto state = c.newest();
   const auto* archive = c.node->actors.archive.get();
-  WEIR_CHECK(warm::check_storage_choice(*state, archive, q.storage));
   WEIR_TRY(const auto of_bucket, warm::choice_of_bucket(*state, opened.owner, q.bucket));
   opened.providers.storage = first_choice(required, q.storage);
   WEIR_TRY(const bool is_warm,
@@ -85,7 +83,6 @@ result<open_upload> prepare_upload(const context& c, const upload_request& q) {
   opened.may_be_dropped = q.may_be_dropped;
   opened.allow_padding = q.allow_padding;
   opened.encryption = q.encryption;
-  WEIR_CHECK(check_choice_available(*c.newest(), c.node->actors.archive.get(), q.encryption));
   return opened;
 }
 

@@ -16,13 +16,14 @@ namespace weir::api {
 
 namespace {
 
-/// The method names the layout of the request and the response. Each feature level has one, from level 1 on.
-constexpr std::array<std::string_view, cluster::supported_feature_level> level_methods{
-    "operation",   "operation.2", "operation.3", "operation.4", "operation.5",
-    "operation.6", "operation.7", "operation.8", "operation.9"};
 /// For a leader that is known, but does not run its actors yet or cannot be reached.
 constexpr retry_policy forward_retries{std::chrono::milliseconds{50}, std::chrono::milliseconds{400}};
 constexpr std::chrono::seconds forward_leader_wait{5};
+
+/// The method names the layout of the request and the response.
+std::string method_of_level(std::uint64_t level) {
+  return "operation." + std::to_string(std::min(level, cluster::supported_feature_level));
+}
 
 /// A field that cannot be sent must have its default, or the leader would do something else than the caller asked.
 status check_not_used(const schema::boxed& request, std::uint64_t level) {
@@ -137,10 +138,7 @@ task<schema::boxed> forward_to_leader(const operation& op, const context& c, con
                             c.instance,
                             c.request_id,
                             c.node->commits.records->head()};
-  const cluster::peer_call call{{},
-                                std::string{level_methods.at(std::min(level, cluster::supported_feature_level) - 1)},
-                                records::encode(body),
-                                slow_ask_time};
+  const cluster::peer_call call{{}, method_of_level(level), records::encode(body), slow_ask_time};
   WEIR_AWAIT(const auto outcome, send_to_leader(op, c, call));
   WEIR_AWAIT_CHECK(await_revision(c, outcome.head));
   if (outcome.failure.code != errc::none)
@@ -177,13 +175,13 @@ task<cluster::peer_reply> answer_forwarded(services* node, forwarded_call call, 
   co_return cluster::peer_reply{records::encode(outcome)};
 }
 
-cluster::peer_handler::behavior_type forwarding_server(cluster::peer_handler::pointer self, services* node) {
-  return {[self, node](const cluster::peer_request& request) -> caf::result<cluster::peer_reply> {
+cluster::peer_handler::behavior_type forwarding_server(cluster::peer_handler::pointer self, services* node,
+                                                       std::uint64_t level) {
+  return {[self, node, level](const cluster::peer_request& request) -> caf::result<cluster::peer_reply> {
     auto call = records::decode<forwarded_call>(request.body);
     if (!call)
       return to_caf(call.error());
-    const auto level = std::ranges::find(level_methods, request.method) - level_methods.begin() + 1;
-    return cluster::respond_with(self, answer_forwarded(node, *std::move(call), static_cast<std::uint64_t>(level)));
+    return cluster::respond_with(self, answer_forwarded(node, *std::move(call), level));
   }};
 }
 
@@ -194,10 +192,9 @@ task<schema::boxed> run_on_leader(const operation& op, const context& c, const s
 }
 
 void serve_forwarded_operations(loop::host& http_thread, services& node) {
-  const auto server = http_thread.spawn(forwarding_server, &node);
-  for (const auto method : level_methods)
-    caf::anon_send(node.cluster->peers,
-                   cluster::register_method{std::string{method}, cluster::call_policy::members, server});
+  for (const auto level : {cluster::previous_feature_level, cluster::supported_feature_level})
+    caf::anon_send(node.cluster->peers, cluster::register_method{method_of_level(level), cluster::call_policy::members,
+                                                                 http_thread.spawn(forwarding_server, &node, level)});
 }
 
 /// It uses the context only before it waits.

@@ -88,12 +88,12 @@ void dataset_details::describe(schema::builder& f) {
   f("sourceMissing", source_missing, "The source folder is gone or empty.");
   f("pieceLists", piece_lists, "The paths of the piece lists that the pieces listener serves to anyone.");
   f("waiting", waiting, "The small changes that a rescan job has collected. No provider has them yet.").omit_empty();
-  f("storage", storage, "The kind of copies that it has, or that a replication would make.").since(9);
-  f("exclude", options.exclude, "The patterns of the paths that its scans leave out.").since(9);
-  f("deleteExcluded", options.deletes_excluded).since(9);
-  f("ignoreCtime", options.ignores_ctime).since(9);
-  f("safeScan", safe_scan, "The newest scan whose index and CARs are all safe.").omit_empty().since(9);
-  f("prunedCars", pruned_cars, "CARs that it no longer needs, and that are not given up yet.").since(9);
+  f("storage", storage, "The kind of copies that it has, or that a replication would make.");
+  f("exclude", options.exclude, "The patterns of the paths that its scans leave out.");
+  f("deleteExcluded", options.deletes_excluded);
+  f("ignoreCtime", options.ignores_ctime);
+  f("safeScan", safe_scan, "The newest scan whose index and CARs are all safe.").omit_empty();
+  f("prunedCars", pruned_cars, "CARs that it no longer needs, and that are not given up yet.");
 }
 
 task<dataset_details> get_dataset(const context& c, const get_dataset_request& q) {

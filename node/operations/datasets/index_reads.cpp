@@ -65,8 +65,8 @@ struct entry_view {
     f("mode", mode, "The permission bits, if the data set preserves them.").omit_empty();
     f("mtime", mtime, "The modification time in Unix seconds, if the data set preserves it.").omit_empty();
     f("mtimeNanos", mtime_nanos).omit_empty();
-    f("verdict", verdict, "With `verdicts`: that of its CARs, and of an index that has it.").omit_empty().since(9);
-    f("contents", contents, "With `verdicts`: those CARs and that index.").omit_empty().since(9);
+    f("verdict", verdict, "With `verdicts`: that of its CARs, and of an index that has it.").omit_empty();
+    f("contents", contents, "With `verdicts`: those CARs and that index.").omit_empty();
   }
 };
 
@@ -79,7 +79,7 @@ struct list_request : dataset_path_request {
     f("q", pattern, "Search below the path: a pattern such as *.fits or 2024/*, or a text that the path contains.");
     f("recursive", recursive, "Include the entries of all folders below. A search always does.");
     page.describe(f, false);
-    f("verdicts", with_verdicts, "Judge whether each file and link is safe.").since(9);
+    f("verdicts", with_verdicts, "Judge whether each file and link is safe.");
   }
 };
 
@@ -168,7 +168,7 @@ struct entry_request : dataset_path_request {
 
   void describe(schema::builder& f) {
     dataset_path_request::describe(f);
-    f("verdicts", with_verdicts, "Judge whether the file or link is safe.").since(9);
+    f("verdicts", with_verdicts, "Judge whether the file or link is safe.");
   }
 };
 

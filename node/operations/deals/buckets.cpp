@@ -81,7 +81,6 @@ task<bucket> create(const context& c, const create_request& q) {
   request.encryption = q.encryption;
   WEIR_TRY(request.providers, q.checked(c.who));
   WEIR_CHECK(accounts::check_placement(*c.newest(), request.owner, 0, q.storage));
-  WEIR_CHECK(warm::check_storage_choice(*c.newest(), c.node->actors.archive.get(), q.storage));
   return ask_creator(c, create_bucket_request{std::move(request)});
 }
 
@@ -120,9 +119,7 @@ struct flush_response {
   void describe(schema::builder& f) {
     f.named("FlushedBuckets");
     f("closed", closed, "The number of buckets that were closed.");
-    f("warning", warning, "Your budget has no room for the fees of a piece, so something still waits.")
-        .omit_empty()
-        .since(9);
+    f("warning", warning, "Your budget has no room for the fees of a piece, so something still waits.").omit_empty();
   }
 };
 

@@ -23,7 +23,7 @@ struct settings_view {
   void describe(schema::builder& f) {
     f.named("EncryptionSettings");
     f("encrypt", encrypt, "Whether data without a choice of its own is encrypted.");
-    f("available", available, "False while a member of the cluster runs a version that cannot encrypt.");
+    f("available", available, "Always true.");
   }
 };
 
@@ -31,7 +31,7 @@ result<settings_view> get_settings(const context& c, const no_request& /* reques
   const auto state = c.newest();
   const auto* archive = c.node->actors.archive.get();
   WEIR_TRY(const auto settings, effective_archive_settings(*state, archive));
-  return settings_view{settings.encrypt, check_encryption_available(*state, archive).ok()};
+  return settings_view{settings.encrypt};
 }
 
 struct export_request {
@@ -206,7 +206,6 @@ reencrypt_contents next_batch(const reencryption_plan& plan) {
 task<reencryption_view> reencrypt(const context& c, const reencrypt_request& q) {
   if (q.names.empty() == !q.all)
     co_return fail(errc::invalid_argument, "Give either `names` or `all`.");
-  WEIR_CO_CHECK(check_encryption_available(*c.newest(), c.node->actors.archive.get()));
   const auto max_piece = tree_settings(c.node->options, c.node->figures().network).pieces.max_piece;
   auto make_plan = [who = c.who, state = c.newest(), q, max_piece] { return plan_for(who, *state, q, max_piece); };
   WEIR_AWAIT(auto plan, c.run_blocking(pool_lane::read, std::move(make_plan)));

@@ -25,9 +25,8 @@ struct warm_estimate {
       "In attoUSDFC per month, with the monthly fees of new data sets. With data reduction, an upper bound.");
     f("available", available, "The node's deposited funds that are not locked. Only the operator sees them.");
     f("budgetLeft", budget_left, "Per month, of the node's or the caller's rent budget, whichever has less left.");
-    f("fees", fees, "Paid once, for adding the pieces and creating data sets.").since(4);
-    f("locked", locked, "The rent of the lock-up period and the reserves of new data sets. Reserves pay the fees.")
-        .since(4);
+    f("fees", fees, "Paid once, for adding the pieces and creating data sets.");
+    f("locked", locked, "The rent of the lock-up period and the reserves of new data sets. Reserves pay the fees.");
   }
 };
 
@@ -72,12 +71,8 @@ struct estimate_view : cost_estimate {
     f("needsApproval", needs_approval);
     f("providers", costs);
     f("problem", obstacle);
-    f("warm", in_warm_storage, "What the warm copies cost. `cost` and `budget` do not include them.")
-        .omit_empty()
-        .since(2);
-    f("cheaper", cheaper, "The other kind of storage, if it costs less over `duration` at `filPrice`.")
-        .omit_empty()
-        .since(6);
+    f("warm", in_warm_storage, "What the warm copies cost. `cost` and `budget` do not include them.").omit_empty();
+    f("cheaper", cheaper, "The other kind of storage, if it costs less over `duration` at `filPrice`.").omit_empty();
   }
 };
 
@@ -99,15 +94,12 @@ struct estimate_request {
     f("copies", copies, "The number of copies.").range(1, max_content_copies);
     f("providers", providers, "Use only these providers, separated by commas.");
     f("excludeProviders", excluded, "Never use these providers, separated by commas.");
-    f("encryption", encryption, "Estimate for encrypted or for plain pieces. The default follows the settings.")
-        .since(2);
-    f("storage", storage, "Estimate for this kind of copies. The default follows the settings.").since(2);
+    f("encryption", encryption, "Estimate for encrypted or for plain pieces. The default follows the settings.");
+    f("storage", storage, "Estimate for this kind of copies. The default follows the settings.");
     f("fileSizes", file_sizes,
-      "How `size` divides into files: up to 512 pairs BYTES:COUNT, separated by commas. The default is equal files.")
-        .since(6);
-    f("dataset", dataset, "Estimate for replicating the CARs of the data set with this id or name.").since(6);
-    f("filPrice", fil_price, "The price of one FIL, to compare the two kinds of storage. The default is 1USDFC.")
-        .since(6);
+      "How `size` divides into files: up to 512 pairs BYTES:COUNT, separated by commas. The default is equal files.");
+    f("dataset", dataset, "Estimate for replicating the CARs of the data set with this id or name.");
+    f("filPrice", fil_price, "The price of one FIL, to compare the two kinds of storage. The default is 1USDFC.");
   }
 };
 

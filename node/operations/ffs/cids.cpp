@@ -69,8 +69,8 @@ struct cid_with_proposals : ffs::cid_entry {
     f("selections", selections, "Which providers were selected, and why the others were not.");
     f("unverified", unverified, "The CID was imported by a deal's label, and the piece has not been read.");
     schema::describe_assessment(f, safety);
-    f("storage", storage, "The kind of its new copies.").since(9);
-    f("storageNote", storage_note, "What the config means for warm copies.").omit_empty().since(9);
+    f("storage", storage, "The kind of its new copies.");
+    f("storageNote", storage_note, "What the config means for warm copies.").omit_empty();
   }
 };
 

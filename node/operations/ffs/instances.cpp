@@ -95,7 +95,7 @@ struct instance_with_usage : instance_view {
     instance_view::describe(f);
     f.named("InstanceWithUsage");
     f("usage", usage).omit_empty();
-    f("warm", in_warm_storage, "With `usage`: what its warm copies cost.").omit_empty().since(9);
+    f("warm", in_warm_storage, "With `usage`: what its warm copies cost.").omit_empty();
   }
 };
 
@@ -128,7 +128,7 @@ struct usage_view : ffs::instance {
     f("name", name);
     f("limits", limits);
     f("usage", usage);
-    f("warm", in_warm_storage, "What its warm copies cost.").omit_empty().since(9);
+    f("warm", in_warm_storage, "What its warm copies cost.").omit_empty();
   }
 };
 

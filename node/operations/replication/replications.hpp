@@ -72,7 +72,7 @@ struct provider_lookup_view {
     f("names", names, "The metrics that the criteria use.");
     f("providers", providers, "The highest success rate comes first.");
     f("total", total, "How many match, regardless of the limit.");
-    f("storage", storage, "The kind of storage that they offer.").since(9);
+    f("storage", storage, "The kind of storage that they offer.");
   }
 };
 
@@ -85,8 +85,7 @@ struct provider_lookup_request {
   void describe(schema::builder& f) {
     f("criteria", criteria, "Which providers to list, as in `success_rate > 0.5`. The default is all.");
     f("limit", limit, "List at most this many. The default is 100.").range(1, 10'000);
-    f("storage", storage, "The default is the kind of the named providers, or else the one that a replication gets.")
-        .since(9);
+    f("storage", storage, "The default is the kind of the named providers, or else the one that a replication gets.");
   }
 };
 

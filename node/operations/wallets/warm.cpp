@@ -55,7 +55,7 @@ struct account_view : warm::account_record {
   std::optional<token_amount> instance_budget{};
   void describe(schema::builder& f) {
     f.named("WarmAccount");
-    f("storage", storage, "The node's default kind of copies.").since(2);
+    f("storage", storage, "The node's default kind of copies.");
     f("address", payer, "The f410 form of the account.");
     f("ethAddress", eth_text, "The 0x form of the account.");
     f("readAt", read_at,
@@ -76,18 +76,17 @@ struct account_view : warm::account_record {
     f("problem", problem);
     f("sets", sets, "The data sets that have not been settled.");
     f("budgets", budgets);
-    f("monthlyCost", monthly_cost, "The forecast for 30 days: `rent` and `monthlyFees`.").since(4);
-    f("monthlyFees", costs.monthly_fees, "The fees for 30 days if the recent additions and removals go on.").since(4);
-    f("recentFees", costs.recent_fees, "The fees of the last 30 days, at the current prices.").since(4);
-    f("rentRise", costs.rent_rise, "The part of `rent` that higher prices add with the next change of each data set.")
-        .since(4);
-    f("reserves", costs.reserves, "The locked funds from which the data sets pay fees.").since(4);
-    f("nextRefill", costs.next_refill, "The available funds that the next refill of reserves takes.").since(4);
-    f("messageGas", costs.message_gas, "The most attoFIL that the account's last message could cost.").since(4);
-    f("onlyCatalog", is_only_catalog, "No data is left, and the rent goes on for the catalog.").since(6);
-    f("ended", is_ended, "The rent was ended, and the funds are withdrawn as they become free.").since(6);
-    f("topUp", top_up, "What to pay, where, and by when. Null while there are no costs.").since(8);
-    f("newInstanceBudget", instance_budget, "The budget that each new FFS instance gets.").omit_empty().since(9);
+    f("monthlyCost", monthly_cost, "The forecast for 30 days: `rent` and `monthlyFees`.");
+    f("monthlyFees", costs.monthly_fees, "The fees for 30 days if the recent additions and removals go on.");
+    f("recentFees", costs.recent_fees, "The fees of the last 30 days, at the current prices.");
+    f("rentRise", costs.rent_rise, "The part of `rent` that higher prices add with the next change of each data set.");
+    f("reserves", costs.reserves, "The locked funds from which the data sets pay fees.");
+    f("nextRefill", costs.next_refill, "The available funds that the next refill of reserves takes.");
+    f("messageGas", costs.message_gas, "The most attoFIL that the account's last message could cost.");
+    f("onlyCatalog", is_only_catalog, "No data is left, and the rent goes on for the catalog.");
+    f("ended", is_ended, "The rent was ended, and the funds are withdrawn as they become free.");
+    f("topUp", top_up, "What to pay, where, and by when. Null while there are no costs.");
+    f("newInstanceBudget", instance_budget, "The budget that each new FFS instance gets.").omit_empty();
   }
 };
 

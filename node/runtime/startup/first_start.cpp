@@ -1,6 +1,5 @@
 #include "node/runtime/startup/first_start.hpp"
 
-#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/model/credentials/makers.hpp"
 #include "actors/model/credentials/tokens.hpp"
 #include "actors/model/wallet/requests.hpp"
@@ -65,11 +64,9 @@ result<std::string> make_admin_token(caf::actor_system& system, const record_sto
 status claim_admin_token(caf::actor_system& system, const record_store_actor& store,
                          const records::record_store& records, const std::filesystem::path& data,
                          const std::string& member) {
-  constexpr std::uint64_t first_level = 9;
   const auto state = records.snapshot();
-  WEIR_TRY(const auto level, cluster::feature_level_in(*state));
   WEIR_TRY(const auto found, state->find<access_token>(weir::token_hash(read_admin_token(data))));
-  if (level < first_level || !found)
+  if (!found)
     return {};
   auto token = found->value;
   const bool is_of_earlier_release =

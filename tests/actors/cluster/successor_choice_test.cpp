@@ -25,7 +25,7 @@ protected:
 
   member self = with_roles("a", true, true);
   std::vector<member> voters{with_roles("b", false, true), with_roles("c", true, false)};
-  ability_reports reports{{"a", {.is_reported = true}}, {"b", {.is_reported = true}}, {"c", {.is_reported = true}}};
+  ability_reports reports{{"a", {}}, {"b", {}}, {"c", {}}};
   successor_choice choice;
   std::uint64_t now = 1'000;
 };
@@ -65,16 +65,8 @@ TEST_F(successors, an_api_member_hands_over_at_once_without_any_report) {
   EXPECT_EQ(within(1), "b");
 }
 
-TEST_F(successors, a_member_of_an_earlier_release_is_chosen_only_if_it_would_not_hand_back) {
-  reports["a"].has_chain = false;
-  reports["b"] = member_abilities::parse("");
-  EXPECT_EQ(within(60'000), "");
-  voters[0].api = true;
-  EXPECT_EQ(within(60'000), "b");
-}
-
 TEST(member_abilities_text, is_read_back_and_may_have_unknown_words) {
-  const member_abilities sent{true, false, true, {{"1f3a9c02", true}, {"77b0e4d1", false}}};
+  const member_abilities sent{false, true, {{"1f3a9c02", true}, {"77b0e4d1", false}}};
   EXPECT_EQ(sent.text(), "-chain,disk,1f3a9c02,-77b0e4d1");
   EXPECT_EQ(member_abilities::parse("gpu,,-," + sent.text() + ",").text(), sent.text());
 }

@@ -242,7 +242,6 @@ def a_collection_has_its_own_copies_and_starts_from_the_default(folder: pathlib.
 def a_new_leader_applies_the_rules(folder: pathlib.Path) -> None:
     with Cluster(folder, 3, chain=False) as cluster:
         follower = cluster.followers()[0]
-        eventually(lambda: follower.api.get("/api/v1/cluster/digest")["featureLevel"] >= 2, "the feature level")
         files = Files(follower.api, versions=True)
         for body in (b"1", b"2", b"3"):
             files.put("a", body)

@@ -6,8 +6,8 @@
 #include "node/operations/core/hot_reads.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/binary.hpp"
-#include "storage/replication/state_copy.hpp"
-#include "storage/replication/transaction_codec.hpp"
+#include "storage/records/state_copy.hpp"
+#include "storage/records/transaction_codec.hpp"
 #include "tests/storage/records/samples.hpp"
 
 #include <fstream>
@@ -85,7 +85,7 @@ std::string fields_with_levels(const schema::type* of) {
   for (const auto& f : of->fields)
     text.append(" ")
         .append(f.name)
-        .append(f.level > 1 ? "@" + std::to_string(f.level) : "")
+        .append(f.level != 0 ? "@" + std::to_string(f.level) : "")
         .append(fields_with_levels(f.of));
   return text;
 }

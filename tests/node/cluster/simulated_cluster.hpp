@@ -40,6 +40,7 @@ struct simulated_member {
   std::shared_ptr<memory_map> log = std::make_shared<memory_map>();
   std::int64_t clock_skew = 0;
   std::uint64_t paused_until = 0;
+  std::uint64_t level = supported_feature_level; ///< from its next start on
 
   // Lost in a crash.
   std::uint64_t run = 0;
@@ -73,6 +74,7 @@ public:
     m.run = ++runs_;
     m.machine = std::make_unique<state_machine>(m.store, m.run + 1);
     replica_options options{m.id, m.run + 1, everyone, 3000, 10'000, [this] { return now; }, {}, {}, {}, {}};
+    options.level = m.level;
     options.wall = [this, &m] { return unix_ms{static_cast<std::int64_t>(now) + m.clock_skew}; };
     options.send = [this, &m](const member_id& to, std::string frame) { send(m, find(to), std::move(frame)); };
     options.apply = [this, &m](const apply_job& job) { apply_later(m, [&m, job] { return m.machine->apply(job); }); };

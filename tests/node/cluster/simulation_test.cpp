@@ -251,5 +251,38 @@ TEST(cluster_simulation, holds_its_invariants_under_faults) {
   }
 }
 
+TEST(cluster_simulation, a_member_below_the_previous_level_gets_nothing_until_it_is_upgraded) {
+  simulated_cluster cluster{2, 1};
+  cluster.on_applied = [](simulated_member&, const committed&) {};
+  auto &upgraded = cluster.members[0], &outdated = cluster.members[1];
+  const auto restart = [&cluster](simulated_member& m, std::uint64_t level) {
+    cluster.crash(m);
+    m.level = level;
+    cluster.start(m);
+  };
+  const auto run = [&cluster] {
+    for (int step = 0; step < 200; ++step)
+      cluster.step();
+  };
+  for (auto& m : cluster.members)
+    restart(m, previous_feature_level - 1);
+  run();
+  upgraded.core->commit(records::transaction_builder{}.create(cluster.everyone[1]).take(), [](const auto&) {});
+  run();
+
+  restart(upgraded, supported_feature_level);
+  run();
+  EXPECT_EQ(upgraded.core->outdated_members(), std::vector{outdated.id});
+  EXPECT_FALSE(upgraded.core->is_alive(outdated.id));
+  EXPECT_EQ(upgraded.core->feature_level(), previous_feature_level);
+  EXPECT_EQ(outdated.store->head(), revision{});
+
+  restart(outdated, supported_feature_level);
+  run();
+  EXPECT_TRUE(upgraded.core->outdated_members().empty());
+  EXPECT_EQ(outdated.store->head(), upgraded.store->head());
+  EXPECT_EQ(outdated.core->feature_level(), supported_feature_level);
+}
+
 } // namespace
 } // namespace weir::cluster::simulation

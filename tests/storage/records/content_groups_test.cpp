@@ -88,16 +88,6 @@ TEST_F(content_groups_test, a_group_has_a_limited_size) {
   EXPECT_EQ(std::max(sets[0].count, sets[1].count), max_group_members);
 }
 
-TEST_F(content_groups_test, a_cluster_groups_from_level_five_on) {
-  ASSERT_EQ(outcome(transaction_builder{}.put(cluster::cluster_identity{})), errc::none);
-  EXPECT_FALSE(*groups_available(*store->snapshot()));
-  for (const unsigned level : {4U, 5U}) {
-    ASSERT_EQ(outcome(transaction_builder{}.put(cluster::cluster_level{level})), errc::none);
-    ASSERT_TRUE(commit_batch(10 * level, 2));
-    EXPECT_EQ(group_count(), level == 5 ? 2U : 1U);
-  }
-}
-
 TEST(member_rows, keep_their_stored_form) {
   const auto member = numbered_content(4);
   const auto row = encode_member_row(member, group_id{"g"});

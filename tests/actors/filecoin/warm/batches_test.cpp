@@ -17,8 +17,8 @@ struct warm_batches : test::warm_fixture {
     save(other);
     return other;
   }
-  std::optional<waiting_copy> described(const deal& copy, bool may_batch = true) const {
-    return *describe_waiting_copy(*store->snapshot(), copy, may_batch);
+  std::optional<waiting_copy> described(const deal& copy) const {
+    return *describe_waiting_copy(*store->snapshot(), copy);
   }
 
   std::vector<dead_piece> dead(std::uint64_t count, std::uint64_t size = 1000) const {
@@ -52,7 +52,6 @@ TEST_F(warm_batches, a_new_copy_is_unbound_unless_the_cluster_has_older_members)
   const auto intent = intent_beside(add_copy(1));
   EXPECT_EQ(described(intent)->held_nonce, "");
   EXPECT_EQ(described(intent)->taken_ids, std::set<std::uint64_t>{0});
-  EXPECT_EQ(described(intent, false)->held_nonce, intent.warm.nonce);
 }
 
 TEST_F(warm_batches, a_removal_waits_only_while_its_rent_is_below_the_fee) {

@@ -117,7 +117,7 @@ TEST_F(warm_set_judge, only_a_check_with_a_new_result_writes_the_deal) {
   };
   const auto unshared = check(1, {});
   const auto written = check(2, {});
-  EXPECT_NE(written, unshared) << "as in a cluster with older members, which has no record of the proof";
+  EXPECT_NE(written, unshared) << "there is no record of the proof";
   listing.proven_at = now;
   seen.listing = listing;
   apply(warm::record_proof(*store->snapshot(), seen));

@@ -83,15 +83,5 @@ TEST_F(archive_keys_test, the_nearest_choice_of_encryption_applies) {
   EXPECT_TRUE(encrypts(on, off));
 }
 
-TEST_F(archive_keys_test, feature_level_1_takes_only_data_that_does_not_involve_encryption) {
-  archive_context archive;
-  archive.feature_level = [](const records::reader&) { return result<std::uint64_t>{1}; };
-  const auto state = store->snapshot();
-  EXPECT_TRUE(check_choice_available(*state, &archive, encryption_choice::inherit));
-  EXPECT_EQ(check_choice_available(*state, &archive, encryption_choice::on).error().code, errc::no_quorum);
-  archive.options.encrypt = true;
-  EXPECT_EQ(check_choice_available(*state, &archive, encryption_choice::inherit).error().code, errc::no_quorum);
-}
-
 } // namespace
 } // namespace weir::test

@@ -49,6 +49,7 @@ def check_cluster(folder):
             check(member.await_start(), f"{member.name} ended: {member.tail()}")
         cluster.leader()
         cluster.sync()
+        eventually(lambda: cluster.leader().api.get("/api/v1/cluster/digest")["featureLevel"] > 9, "the new feature level")
         first = next(member for member in cluster.members if member.name == known["member"])
         released_features.check_features(first.addresses, first.api, known)
         check(len(holders_of(first.api, known["pin"])) == len(MEMBERS), "the cluster's pin has lost a copy")
