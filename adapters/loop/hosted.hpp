@@ -44,13 +44,6 @@ private:
   caf::execution_unit* unit_; // owned by the host, which outlives its actors
 };
 
-/// Spawns a class-based actor on a `loop_unit`, or in the place of its patient ones.
-template <class Actor, class... Ts>
-auto spawn_on(caf::execution_unit& unit, Ts&&... xs) {
-  caf::actor_config cfg{&unit};
-  return unit.system().template spawn_impl<hosted<Actor>, caf::no_spawn_options>(cfg, std::forward<Ts>(xs)...);
-}
-
 /// Spawns a function-based actor (with or without state) on the unit.
 template <class F, class... Ts>
 requires(!std::is_class_v<F> || requires { &F::operator(); }) auto spawn_fun_on(caf::execution_unit& unit, F fun,
@@ -82,12 +75,6 @@ public:
   template <class F, class... Ts>
   auto spawn_patient(F fun, Ts&&... xs) {
     auto handle = spawn_fun_on(unit_->patient(), std::move(fun), std::forward<Ts>(xs)...);
-    adopt(caf::actor_cast<caf::strong_actor_ptr>(handle));
-    return handle;
-  }
-  template <class Actor, class... Ts>
-  auto spawn_class(Ts&&... xs) {
-    auto handle = spawn_on<Actor>(*unit_, std::forward<Ts>(xs)...);
     adopt(caf::actor_cast<caf::strong_actor_ptr>(handle));
     return handle;
   }

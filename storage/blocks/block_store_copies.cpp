@@ -11,12 +11,6 @@ bool block_store::state::stays_in(const std::vector<pack_set::found>& places) {
   return std::any_of(places.begin(), places.end(), [](auto& where) { return where.in->relied_on(); });
 }
 
-bool block_store::state::trusts(const cid& id, const std::vector<pack_set::found>& places) const {
-  return (!stays_in(places) && verified.contains(id)) || std::any_of(places.begin(), places.end(), [&](auto& where) {
-           return where.in->relied_on() && verified.contains(id, number_of(where.place));
-         });
-}
-
 void block_store::state::rotten_copies::tell() {
   for (const auto& id : std::exchange(found_, {}))
     state_.report(id);

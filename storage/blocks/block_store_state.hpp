@@ -113,8 +113,6 @@ struct block_store::state {
 
   /// One of the packs serves the block, and goes on to.
   static bool stays_in(const std::vector<pack_set::found>& places);
-  /// This process has checked the copy that stays. The store does not rely on that, because a disk can fail later.
-  bool trusts(const cid& id, const std::vector<pack_set::found>& places) const;
   /// Looks at the copies that are here until one is good; damaged ones are put
   /// aside. `block`: what the CID says, if it is at hand.
   status compare(const cid& id, std::optional<bytes_view> block, rotten_copies& rotten);

@@ -6,8 +6,6 @@
 
 namespace weir {
 
-verified_set::verified_set(std::size_t capacity) : verified_set{capacity, std::chrono::steady_clock::now} {}
-
 verified_set::verified_set(std::size_t capacity, clock_function now)
     : size_{std::bit_ceil(std::max(capacity, in_line)) / in_line}, lines_{new line[size_]()}, now_{std::move(now)},
       created_{now_()} {}

@@ -16,9 +16,8 @@ namespace weir {
 class verified_set {
 public:
   /// 8 bytes each, rounded up to a power of two.
-  explicit verified_set(std::size_t capacity);
   using clock_function = std::function<std::chrono::steady_clock::time_point()>;
-  verified_set(std::size_t capacity, clock_function now);
+  explicit verified_set(std::size_t capacity, clock_function now = std::chrono::steady_clock::now);
 
   /// `place` tells copies of one block apart: each is checked. 0 is the loose one.
   bool contains(const cid& id, std::uint64_t place = 0) const;

@@ -230,11 +230,6 @@ private:
 } // namespace
 
 result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
-                                  const interruption& check) {
-  return write_index(entries, sink, block_target, check, mtime_precision::omitted);
-}
-
-result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
                                   const interruption& check, mtime_precision mtimes) {
   index_writer writer{entries.cars(), sink, block_target, mtimes};
   for (;;) {

@@ -1,8 +1,8 @@
 #pragma once
 // Writes the index of a data set from its manifests in one pass, children before parents. Memory: about one block for
 // each folder on the current path, and one number for each CAR.
-#include "storage/blocks/block_io.hpp"
 #include "storage/datasets/scanner.hpp"
+#include "storage/ipld/block_io.hpp"
 
 namespace weir::datasets {
 
@@ -16,13 +16,10 @@ struct written_index {
   std::set<std::size_t> cars{};           ///< the positions of the CARs that it refers to
 };
 
-/// `block_target` is at least 8 KiB. A file whose parts are not all in `entries` is left out.
-result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
-                                  const interruption& check);
-
 enum class mtime_precision : std::uint8_t { omitted, seconds, nanoseconds };
-/// The same with the modification times of files and folders. Modes are written wherever an entry has one.
+/// `block_target` is at least 8 KiB. A file whose parts are not all in `entries` is left out. Modes are written
+/// wherever an entry has one.
 result<written_index> write_index(catalog& entries, block_sink& sink, std::size_t block_target,
-                                  const interruption& check, mtime_precision mtimes);
+                                  const interruption& check, mtime_precision mtimes = mtime_precision::omitted);
 
 } // namespace weir::datasets

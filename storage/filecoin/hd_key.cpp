@@ -72,10 +72,6 @@ result<hd_key> hd_key::child(std::uint32_t index) const {
   return made;
 }
 
-std::string derivation_path(std::uint32_t index) {
-  return "m/44'/461'/0'/0/" + std::to_string(index);
-}
-
 result<hd_key> address_branch(bytes_view seed) {
   WEIR_TRY(auto key, hd_key::master(seed));
   for (auto step : {hardened + purpose, hardened + coin_type, hardened, 0u}) {

@@ -29,9 +29,6 @@ private:
   secret_bytes<32> chain_code_;
 };
 
-/// "m/44'/461'/0'/0/7"
-std::string derivation_path(std::uint32_t index);
-
 /// The parent of all of Weir's keys of a seed: m/44'/461'/0'/0.
 result<hd_key> address_branch(bytes_view seed);
 /// Its child: an address's key.

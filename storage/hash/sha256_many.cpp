@@ -148,10 +148,6 @@ std::size_t best_alone(const commp::kernel& k, std::span<const bytes_view> messa
 
 } // namespace
 
-bool many_are_much_faster() {
-  return 2 * commp::best_kernel().worthwhile_lanes <= commp::best_kernel().width;
-}
-
 void sha2_256_by(const commp::kernel& kernel, std::span<const bytes_view> messages, std::span<sha256_digest> digests) {
   lane_hasher{kernel, messages, digests}.run(longest_first(messages));
 }

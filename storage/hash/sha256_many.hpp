@@ -12,10 +12,6 @@ namespace weir {
 /// hashes faster one by one goes through `sha2_256`.
 void sha2_256_many(std::span<const bytes_view> messages, std::span<sha256_digest> digests);
 
-/// Whether `sha2_256_many` is at least twice as fast as hashing one by one: the processor has wide vectors and no SHA
-/// unit.
-bool many_are_much_faster();
-
 /// `sha2_256_many` by the lanes of one kernel, whatever is faster: for tests.
 void sha2_256_by(const commp::kernel& kernel, std::span<const bytes_view> messages, std::span<sha256_digest> digests);
 

@@ -21,9 +21,6 @@ enum class json_dialect : std::uint8_t {
 /// errc::malformed names the offset. White space and any order of keys are accepted.
 result<value> decode_dag_json(std::string_view text, json_dialect dialect = json_dialect::strict);
 
-/// The links of a block, in the order of its text.
-status dag_json_links(bytes_view data, const std::function<void(const cid&)>& found);
-
 /// errc::invalid_argument: NaN, an infinity, a key twice, a map that would read back as a link.
 result<std::string> encode_dag_json(const value& v);
 

@@ -269,10 +269,4 @@ result<value> decode_dag_json(std::string_view text, json_dialect dialect) {
   return json_reader{text, dialect}.whole();
 }
 
-status dag_json_links(bytes_view data, const std::function<void(const cid&)>& found) {
-  WEIR_TRY(auto v, decode_dag_json(as_text(data), json_dialect::lenient));
-  for_each_link(v, found);
-  return {};
-}
-
 } // namespace weir::ipld

@@ -95,21 +95,4 @@ result<bool> record_store::superseded(table_id table, std::string_view key, revi
   return later.valid();
 }
 
-result<std::vector<std::pair<table_id, std::string>>> record_store::changes_since(revision after,
-                                                                                  std::size_t limit) const {
-  std::set<std::pair<table_id, std::string>> found;
-  for (;;) {
-    WEIR_TRY(auto entries, read_log(after));
-    if (entries.empty())
-      return std::vector<std::pair<table_id, std::string>>{found.begin(), found.end()};
-    for (auto& entry : entries)
-      for (auto& m : entry->mutations)
-        found.emplace(m.table, m.key);
-    if (found.size() > limit)
-      return fail(errc::too_large, "Too many records have changed. Read the whole table instead.",
-                  std::to_string(found.size()), std::to_string(limit));
-    after = entries.back()->rev;
-  }
-}
-
 } // namespace weir::records

@@ -69,10 +69,6 @@ fs::path journal::path_of(std::uint64_t first) const {
   return folder_ / (std::string{name} + std::string{suffix});
 }
 
-result<std::unique_ptr<journal>> journal::open(fs::path folder, revision applied, std::size_t file_size) {
-  return open(std::move(folder), applied, file_size, {});
-}
-
 result<std::unique_ptr<journal>> journal::open(fs::path folder, revision applied, std::size_t file_size,
                                                const fs::path& mark) {
   std::unique_ptr<journal> made{new journal{std::move(folder), file_size}};

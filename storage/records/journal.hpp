@@ -24,11 +24,10 @@ class journal {
 public:
   /// Opens what is in the folder and cuts off what a power cut tore; an empty
   /// one begins behind `applied`, the newest revision that the records have.
-  static result<std::unique_ptr<journal>> open(std::filesystem::path folder, revision applied, std::size_t file_size);
-  /// The same, and keeps the newest acknowledged revision in the file `mark`. errc::corrupt, with nothing cut off, if
+  /// With a `mark`, it keeps the newest acknowledged revision in that file. errc::corrupt, with nothing cut off, if
   /// neither the records nor the journal have that revision, or if the journal is missing.
   static result<std::unique_ptr<journal>> open(std::filesystem::path folder, revision applied, std::size_t file_size,
-                                               const std::filesystem::path& mark);
+                                               const std::filesystem::path& mark = {});
   ~journal();
   journal(const journal&) = delete;
 

@@ -150,10 +150,6 @@ public:
   result<revision> first_since(unix_ms since) const;
   /// Some transaction later than `at` wrote the record again.
   result<bool> superseded(table_id table, std::string_view key, revision at) const;
-  /// The records that were written after `after`, each once, in the order of
-  /// table and key. errc::compacted; errc::too_large over `limit` records.
-  result<std::vector<std::pair<table_id, std::string>>> changes_since(revision after,
-                                                                      std::size_t limit = 100'000) const;
 
   /// Folds everything before `keep_from` away, at most `slice` transactions a
   /// call; true when that is done. The newest transaction always stays.

@@ -165,11 +165,6 @@ std::string_view table_name(table_id table) {
   return by_number[static_cast<std::size_t>(table)];
 }
 
-table_id table_from_name(std::string_view name) {
-  auto found = std::ranges::find(table_names, name, [](const auto& row) { return row.second; });
-  return found == table_names.end() ? table_id{} : found->first;
-}
-
 std::string printable_key(std::string_view key) {
   bool plain = std::ranges::all_of(key, [](char c) { return c > ' ' && c < '\x7f'; });
   return plain ? std::string{key} : to_hex(as_bytes(key));

@@ -25,8 +25,6 @@ namespace weir::records {
 
 /// "contents", "deals", …; empty for a number that is no table.
 std::string_view table_name(table_id table);
-/// 0 is no table.
-table_id table_from_name(std::string_view name);
 /// "contents/5f1c…" for error messages.
 std::string describe(table_id table, std::string_view key);
 

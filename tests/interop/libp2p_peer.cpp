@@ -2,13 +2,13 @@
 // It listens on the addresses, or on loopback TCP.
 // It prints its address, then answers each command line with "ok ..." or "error ...".
 #include "adapters/libp2p/bitswap/bitswap.hpp"
-#include "adapters/libp2p/deals/boost.hpp"
 #include "adapters/libp2p/host/relay_reservations.hpp"
 #include "adapters/libp2p/routing/ipns.hpp"
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/import/tree_import.hpp"
 #include "storage/ipld/links.hpp"
+#include "tests/libp2p/boost_calls.hpp"
 
 #include <future>
 #include <iostream>

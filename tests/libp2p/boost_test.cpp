@@ -1,6 +1,6 @@
-#include "adapters/libp2p/deals/boost.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_cbor.hpp"
+#include "tests/libp2p/boost_calls.hpp"
 #include "tests/libp2p/support.hpp"
 
 namespace weir::libp2p::test {

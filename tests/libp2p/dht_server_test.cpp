@@ -219,20 +219,6 @@ TEST(dht_server, keeps_records_with_addresses_that_it_cannot_read_across_a_resta
   EXPECT_EQ(ask_server(*client, restarted, {dht_kind::get_value, name}).value, name_record(1));
 }
 
-TEST(dht_server, gives_blocking_access_to_its_records) {
-  const auto own = start_host(1);
-  const auto name = ipns::routing_key(identity_of(30).id());
-  own->event_loop().run([&] {
-    dht_node node{*own, wan_server_options()};
-    EXPECT_TRUE(node.store_provider(bytes(34), {identity_of(2).id(), {address_of("/ip4/44.0.0.1/tcp/1")}}));
-    EXPECT_EQ(node.stored_providers(bytes(34)).at(0).addresses, std::vector{address_of("/ip4/44.0.0.1/tcp/1")});
-    EXPECT_TRUE(node.store_value(name, identity_of(2).id(), name_record(2)));
-    EXPECT_EQ(code_of(node.store_value(name, identity_of(2).id(), name_record(1))), errc::conflict);
-    EXPECT_EQ(node.stored_value(name), name_record(2));
-    EXPECT_TRUE(must(node.supersedes(name, name_record(3), name_record(2))));
-  });
-}
-
 TEST(dht_server, reports_a_folder_that_it_cannot_use_and_refuses_provider_records) {
   const scratch_folder folder;
   std::ofstream{folder.path} << "not a folder";

@@ -71,7 +71,6 @@ public:
   const contracts::shared_state* contracts_at(epoch height) const;
   tipset_ptr head() const { return tipsets_.back(); }
   epoch finalized() const;
-  tipset_ptr finalized_tipset() const { return at_height(finalized()); }
   /// The tipset of that height, or the one before it where the round is null; nothing above the head.
   tipset_ptr at_height(epoch height) const;
   tipset_ptr by_key(const cid& block) const;

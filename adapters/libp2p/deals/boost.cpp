@@ -37,13 +37,6 @@ error not_sent(error reason) {
 }
 
 template <class T>
-handler<bytes> decoded_by(result<T> (*decode)(bytes_view), handler<T> done) {
-  return [decode, done = std::move(done)](const result<bytes>& response) {
-    done(response ? decode(*response) : response.error());
-  };
-}
-
-template <class T>
 const T* member(const ipld::value& map, std::string_view name) {
   const auto* found = map.find(name);
   return found ? std::get_if<T>(&found->is) : nullptr;
@@ -86,27 +79,6 @@ void call(host& own, const provider& to, request_kind kind, const bytes& request
       return done(not_sent(connected.error()));
     own.open_stream(id, protocols_of(kind), on_stream);
   });
-}
-
-void propose(host& own, const provider& to, const filecoin::mk12::deal_params& deal,
-             handler<filecoin::mk12::deal_response> done) {
-  call(own, to, request_kind::proposal, encode(deal),
-       decoded_by(filecoin::mk12::decode_deal_response, std::move(done)));
-}
-
-void query_status(host& own, const provider& to, const filecoin::mk12::status_request& request,
-                  handler<filecoin::mk12::status_response> done) {
-  call(own, to, request_kind::status, encode(request),
-       decoded_by(filecoin::mk12::decode_status_response, std::move(done)));
-}
-
-void query_ask(host& own, const provider& to, const filecoin::mk12::ask_request& request,
-               handler<filecoin::mk12::ask_response> done) {
-  call(own, to, request_kind::ask, encode(request), decoded_by(filecoin::mk12::decode_ask_response, std::move(done)));
-}
-
-void query_transports(host& own, const provider& to, handler<std::vector<transport>> done) {
-  call(own, to, request_kind::transports, {}, decoded_by(decode_transports, std::move(done)));
 }
 
 result<std::vector<transport>> decode_transports(bytes_view response) {

@@ -30,16 +30,8 @@ std::vector<std::string> protocols_of(request_kind kind);
 /// Reads one CBOR item of at most `max_response_size` bytes. Loop thread only.
 void read_item(const stream_ptr& in, loop::uv_loop& loop, milliseconds timeout, const handler<bytes>& done);
 
-/// Sends an encoded request and returns the encoded response. The functions below also encode and decode.
+/// Sends an encoded request and returns the encoded response.
 void call(host& own, const provider& to, request_kind kind, const bytes& request, const handler<bytes>& done);
-
-void propose(host& own, const provider& to, const filecoin::mk12::deal_params& deal,
-             handler<filecoin::mk12::deal_response> done);
-void query_status(host& own, const provider& to, const filecoin::mk12::status_request& request,
-                  handler<filecoin::mk12::status_response> done);
-void query_ask(host& own, const provider& to, const filecoin::mk12::ask_request& request,
-               handler<filecoin::mk12::ask_response> done);
-void query_transports(host& own, const provider& to, handler<std::vector<transport>> done);
 
 /// errc::malformed.
 result<std::vector<transport>> decode_transports(bytes_view response);

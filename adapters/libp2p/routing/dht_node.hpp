@@ -48,15 +48,6 @@ public:
   void look_up_value(const bytes& key, std::optional<bytes> held, bool needs_peers, handler<bytes> done);
   std::size_t running_lookups() const { return lookups_.size(); }
 
-  /// Blocking access to the stored records. The node itself uses `records`, which does not block the loop.
-  std::vector<peer_info> stored_providers(const bytes& key) { return records.get_providers(key); }
-  status store_provider(const bytes& key, const peer_info& provider) {
-    return records.put_provider(key, filtered(provider));
-  }
-  std::optional<bytes> stored_value(const bytes& key) { return records.get_value(key); }
-  status store_value(const bytes& key, const peer_id& sender, const bytes& value) {
-    return records.put_value(key, sender, value);
-  }
   /// Whether `value` is valid for the key and should replace `current`. An invalid value is an error.
   result<bool> supersedes(const bytes& key, const bytes& value, const std::optional<bytes>& current) const {
     return libp2p::supersedes(key, value, current, options.clock());

@@ -202,9 +202,9 @@ TEST(chain_state, a_reorg_never_reverts_what_is_final) {
     b.step();
   EXPECT_FALSE(b.chain.reorg(6, reverted_messages::drop).ok());
   EXPECT_FALSE(b.chain.reorg(0, reverted_messages::drop).ok());
-  auto finalized = b.chain.finalized_tipset()->block_cid;
+  auto finalized = b.chain.at_height(b.chain.finalized())->block_cid;
   ASSERT_TRUE(b.chain.reorg(5, reverted_messages::drop).ok());
-  EXPECT_EQ(b.chain.finalized_tipset()->block_cid, finalized);
+  EXPECT_EQ(b.chain.at_height(b.chain.finalized())->block_cid, finalized);
   b.step(1000); // null rounds: only the head can go now
   EXPECT_FALSE(b.chain.reorg(2, reverted_messages::drop).ok());
   EXPECT_TRUE(b.chain.reorg(1, reverted_messages::drop).ok());

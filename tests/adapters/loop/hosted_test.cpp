@@ -53,13 +53,6 @@ doubler::behavior_type pool_worker(doubler::pointer) {
   }};
 }
 
-struct class_based : doubler::base {
-  using doubler::base::base;
-  behavior_type make_behavior() override {
-    return {[](std::int64_t n) { return 3 * n; }};
-  }
-};
-
 struct hosted_actors : testing::Test {
   hosted_actors() {
     home = &it;
@@ -93,10 +86,6 @@ TEST_F(hosted_actors, handlers_run_on_the_loop_thread) {
   for (std::int64_t i = 0; i < 2000; ++i)
     ASSERT_EQ(ask(actor, i), 2 * i);
   EXPECT_EQ(wrong_thread, 0);
-}
-
-TEST_F(hosted_actors, class_based_actors_are_hosted_too) {
-  EXPECT_EQ(ask(host->spawn_class<class_based>(), 5), 15);
 }
 
 TEST_F(hosted_actors, ask_workers_of_the_pool_and_hear_the_answer_on_the_loop) {

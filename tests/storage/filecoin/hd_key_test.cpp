@@ -197,7 +197,6 @@ TEST(hd_key, the_published_trees) {
 TEST(hd_key, the_addresses_of_other_wallets) {
   auto branch = address_branch(seed_of(words_vectors[0].words)->view());
   EXPECT_EQ(to_text(address_key(*branch, 0)->address()), "f1qode47ievxlxzk6z2viuovedabmn3tq6t57uqhq");
-  EXPECT_EQ(derivation_path(0), "m/44'/461'/0'/0/0");
   // The Filecoin app for Ledger devices, m/44'/461'/5'/0/3 of its tests' words.
   auto seed = seed_of("equip will roof matter pink blind book anxiety banner elbow sun young");
   auto key = *hd_key::master(seed->view());

@@ -36,13 +36,8 @@ TEST_F(journal_test, is_read_from_any_revision_in_pages) {
   EXPECT_TRUE(store->read_log(revision{500})->empty());
 }
 
-TEST_F(journal_test, knows_what_changed_and_what_is_superseded) {
+TEST_F(journal_test, knows_what_is_superseded) {
   commit_many(25);
-  auto changed = store->changes_since(revision{23});
-  ASSERT_TRUE(changed);
-  ASSERT_EQ(changed->size(), 2u);
-  EXPECT_EQ(changed->front().second, "k4");
-  EXPECT_EQ(store->changes_since(revision{0}, 5).error().code, errc::too_large);
   EXPECT_TRUE(*store->superseded(table, "k5", revision{15}));
   EXPECT_FALSE(*store->superseded(table, "k5", revision{25}));
 }
@@ -53,8 +48,7 @@ TEST_F(journal_test, keeps_what_it_is_told_to_and_says_what_is_gone) {
   }
   EXPECT_EQ(store->oldest(), revision{61});
   EXPECT_EQ(store->read_log(revision{60})->front()->rev, revision{61});
-  for (auto gone : {store->read_log(revision{59}).error(), store->view_at(revision{59}).error(),
-                    store->changes_since(revision{0}).error()}) {
+  for (auto gone : {store->read_log(revision{59}).error(), store->view_at(revision{59}).error()}) {
     EXPECT_EQ(gone.code, errc::compacted);
     EXPECT_EQ(gone.limit, "61");
   }

@@ -114,11 +114,6 @@ struct estimator {
 
 } // namespace
 
-result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
-                                    const estimate_settings& settings) {
-  return estimate_batches(state, {&contents, 1}, settings);
-}
-
 result<cost_estimate> estimate_batches(const records::reader& state, std::span<const std::vector<content>> batches,
                                        const estimate_settings& settings) {
   WEIR_TRY(auto e, estimator::load(state, settings));

@@ -38,9 +38,6 @@ struct estimate_settings {
   bool assumes_warm_providers = false; ///< prices warm copies without choosing their providers
 };
 
-result<cost_estimate> estimate_cost(const records::reader& state, const std::vector<content>& contents,
-                                    const estimate_settings& settings);
-
 /// The sum for groups of contents that are packed one after the other.
 result<cost_estimate> estimate_batches(const records::reader& state, std::span<const std::vector<content>> batches,
                                        const estimate_settings& settings);

@@ -260,8 +260,8 @@ TEST_F(bill, the_estimate_is_what_the_deals_then_cost) {
   std::vector<content> contents;
   for (std::size_t size : {1000U, 2000U, 200'000U, 700'000U})
     contents.push_back(upload("data", random_bytes(size), {}, 2));
-  auto estimate =
-      estimate_cost(*records->snapshot(), contents, {options.pieces, options.limits, options.deals, chain->head});
+  auto estimate = estimate_batches(*records->snapshot(), {&contents, 1},
+                                   {options.pieces, options.limits, options.deals, chain->head});
   ASSERT_TRUE(estimate);
   ASSERT_TRUE(close_global());
   live(12);
