@@ -5,9 +5,9 @@
 #include "actors/store/retrieval/block_search.hpp"
 #include "messages/types/ffs.hpp"
 #include "storage/blocks/block_store.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 
 namespace weir {
 

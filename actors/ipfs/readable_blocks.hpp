@@ -2,7 +2,7 @@
 // The local blocks that one user may read: those of the user's own contents and pins, and public ones. Any other block
 // looks missing, so knowing a CID is not enough to pin it. For one thread at a time.
 #include "actors/ipfs/public_blocks.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <unordered_set>
 

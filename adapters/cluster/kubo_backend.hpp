@@ -3,7 +3,7 @@
 // The pins that it makes are named "weir-cluster", and it removes no others.
 #include "adapters/clients/peer.hpp"
 #include "messages/actors/ipfs_backend.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 namespace weir::cluster {
 

@@ -3,7 +3,7 @@
 // callback once, on that thread.
 #include "adapters/http/message.hpp"
 #include "messages/types/ids.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <functional>
 #include <stop_token>

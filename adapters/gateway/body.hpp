@@ -2,7 +2,7 @@
 // Response bodies that are produced part by part, on the thread that reads blocks.
 #include "adapters/gateway/request.hpp"
 #include "adapters/http/download_sender.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <functional>
 

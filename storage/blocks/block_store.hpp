@@ -12,8 +12,8 @@
 // Durability: a block is readable once `put` returned, and on disk once
 // `commit` returned. Commit before the record that speaks of the blocks.
 #include "storage/blocks/block_checksum.hpp"
-#include "storage/blocks/block_io.hpp"
 #include "storage/blocks/pack_lister.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <filesystem>
 #include <functional>

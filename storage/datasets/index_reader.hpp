@@ -1,9 +1,9 @@
 #pragma once
 // Looks up and lists paths in the index of a data set. The index may be a stranger's: names are checked, and depth and
 // fan-out are bounded. Errors: errc::malformed, and those of the block source.
-#include "storage/blocks/block_io.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/index_format.hpp"
+#include "storage/ipld/block_io.hpp"
 #include "storage/support/lru_cache.hpp"
 
 #include <functional>

@@ -1,6 +1,6 @@
 #pragma once
 // Resolves a path through UnixFS folders, HAMT shards and IPLD links, and records the blocks that prove the result.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <string>
 #include <vector>

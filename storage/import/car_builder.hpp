@@ -7,8 +7,8 @@
 // Each block that is put is written: who puts them leaves out those that he has
 // put before. Memory: 4 MiB of buffers, 8 more for each worker, and up to 16 more
 // where the processor hashes many leaves at once.
-#include "storage/blocks/block_io.hpp"
 #include "storage/import/leaf_places.hpp"
+#include "storage/ipld/block_io.hpp"
 #include "storage/pieces/commp.hpp"
 
 #include <filesystem>

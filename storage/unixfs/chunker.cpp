@@ -1,7 +1,7 @@
 #include "storage/unixfs/chunkers.hpp"
 
 #include "messages/types/text.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <algorithm>
 #include <charconv>

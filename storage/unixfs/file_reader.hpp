@@ -5,7 +5,7 @@
 // The DAG may be anyone's, so nothing in it is believed: a child must have
 // just the size that its parent says, depth is limited, and empty children are
 // never opened, so that every block read gives at least one byte.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 #include "storage/unixfs/data.hpp"
 
 #include <functional>

@@ -1,7 +1,7 @@
 #pragma once
 // Makes nodes of a profile and puts them into a sink.
-#include "storage/blocks/block_io.hpp"
 #include "storage/hash/digest.hpp"
+#include "storage/ipld/block_io.hpp"
 #include "storage/unixfs/data.hpp"
 #include "storage/unixfs/profile.hpp"
 

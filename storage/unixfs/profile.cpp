@@ -1,7 +1,7 @@
 #include "storage/unixfs/profile.hpp"
 
-#include "storage/blocks/block_io.hpp"
 #include "storage/hash/digest.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <bit>
 

@@ -3,7 +3,7 @@
 // walk over a whole tree. Works over anyone's DAG: in a HAMT every name must
 // hash to the place where it stands, which leaves no way to make a small DAG
 // look endless.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 #include "storage/unixfs/data.hpp"
 
 #include <functional>

@@ -1,10 +1,10 @@
 // The input is an entry of a file list, a page of an outline, and the root block of an index whose files are read from
 // the input too.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/datasets/car_outline.hpp"
 #include "storage/datasets/index_reader.hpp"
 #include "storage/datasets/part_reader.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 namespace {

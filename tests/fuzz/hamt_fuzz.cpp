@@ -3,10 +3,10 @@
 // without an endless walk.
 // Input: {fanout (1 byte), shard to damage, place of the damage, its bits},
 // then records {length (1 byte), name}.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 #include "tests/fuzz/fuzz.hpp"

@@ -1,8 +1,8 @@
 // A query, three headers, a path and a block become a request, and the gateway responds to it.
 #include "adapters/gateway/media_type.hpp"
 #include "adapters/gateway/responder.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 #include <array>

@@ -5,8 +5,8 @@
 #include "adapters/raft/raft_format.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/binary.hpp"
-#include "storage/replication/state_copy.hpp"
-#include "storage/replication/transaction_codec.hpp"
+#include "storage/records/state_copy.hpp"
+#include "storage/records/transaction_codec.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace weir;

@@ -1,8 +1,8 @@
 // The message alone, then a whole DAG of its blocks: each block of the input
 // can link to those before it, as any foreign DAG can.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/file_reader.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 #include "tests/fuzz/fuzz.hpp"

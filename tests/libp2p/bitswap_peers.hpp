@@ -2,9 +2,9 @@
 // Bitswap peers for tests: a real one, and one that follows a script.
 #include "adapters/libp2p/bitswap/bitswap.hpp"
 #include "adapters/libp2p/bitswap/message.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "tests/libp2p/support.hpp"
 
 namespace weir::libp2p::test {

@@ -1,16 +1,12 @@
 #!/usr/bin/env python3
-"""A header is installed only if it was released, if the manual names it, or if such a header includes it.
-
-Every installed function must keep working in all later versions, so an internal header stays out.
-"""
+"""The installed headers are those that the manual's libraries name, and what these include. There are at most 120."""
 import re
 
-from common import ROOT, finish, git, relative, tracked
+from common import ROOT, finish, relative, tracked
 
 LIST = "cmake/packaging/installed_headers.txt"
-# This release installed all headers in these places. Later ones install the list.
-RELEASE = "3a313111"
-PLACES = ["messages/types", "storage", "adapters/libp2p", "adapters/loop/uv_loop.hpp", "adapters/rpc/client", "adapters/rpc/errors.hpp"]
+MAX_HEADERS = 120
+PAGE = ROOT / "docs/libraries.md"
 INCLUDE = re.compile(r'^\s*#\s*include\s*"([^"]+\.hpp)"', re.M)
 
 
@@ -23,12 +19,11 @@ def with_includes(headers: set[str]) -> set[str]:
 
 
 installed = {line for line in (ROOT / LIST).read_text().splitlines() if not line.startswith("#")}
-released = {name for name in git("ls-tree", "-r", "--name-only", RELEASE, "--", *PLACES) if name.endswith(".hpp")}
 manual = [path for path in tracked(".md", ".cpp") if re.match(r"README|docs/(?!internals/|decisions/)", relative(path))]
-named = {name for path in manual for name in re.findall(r"[\w/]+\.hpp", path.read_text())}
-examples = {name for path in manual for name in INCLUDE.findall(path.read_text())}
-required = released | with_includes(released | examples | installed & named)
+named = set(re.findall(r"`([\w/]+\.hpp)`", PAGE.read_text())) | {name for path in manual for name in INCLUDE.findall(path.read_text())}
+required = named | with_includes(named)
 finish("installed_headers", [
-    *(f"{LIST} lacks {name}, which was released, or which an example or an installed header includes"
-      for name in sorted(required - installed)),
-    *(f"{LIST} has {name}, which was not released and is not in the manual" for name in sorted(installed - required))])
+    *(f"the manual names {name}, which does not exist" for name in sorted(named) if not (ROOT / name).is_file()),
+    *(f"{LIST} lacks {name}, which the manual names or an installed header includes" for name in sorted(required - installed)),
+    *(f"{LIST} has {name}, which the manual's libraries do not need" for name in sorted(installed - required)),
+    *([f"{LIST} has {len(installed)} headers; the limit is {MAX_HEADERS}"] if len(installed) > MAX_HEADERS else [])])

@@ -1,7 +1,6 @@
 // Small input that asks for endless work or memory: refused with an error that
 // says what is wrong, after a number of reads that is bounded.
 #include "messages/types/varint.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/import/car_intake.hpp"
@@ -9,6 +8,7 @@
 #include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/dag_pb.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/unixfs/file_reader.hpp"
 #include "storage/unixfs/tree_reader.hpp"

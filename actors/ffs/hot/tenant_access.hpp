@@ -2,7 +2,7 @@
 // Which of the node's blocks an FFS instance may take by naming their CID: its own and public ones. Any other block
 // looks missing.
 // All functions may be called from any thread.
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 #include "storage/records/store.hpp"
 
 #include <functional>

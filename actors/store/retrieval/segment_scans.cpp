@@ -3,8 +3,8 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
-#include "storage/blocks/block_io.hpp"
 #include "storage/hash/cid_names.hpp"
+#include "storage/ipld/block_io.hpp"
 
 namespace weir {
 

@@ -2,7 +2,7 @@
 // Bitswap 1.2, 1.1 and 1.0 in both directions: it serves blocks that a policy allows, and fetches whole DAGs.
 // The threading rules are those of `host`. Sources, sinks and the policy are called on worker threads and may block.
 #include "adapters/libp2p/host/host.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <filesystem>
 

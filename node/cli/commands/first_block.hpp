@@ -1,7 +1,7 @@
 #pragma once
 // One block of a DAG at a running node.
 #include "node/cli/client.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 namespace weir::cli {
 

@@ -3,9 +3,9 @@
 // its manners. It survives the node's crashes, as a layer outside does.
 #include "messages/actors/ffs_layers.hpp"
 #include "storage/blocks/block_store.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 
 #include <map>
 #include <memory>

@@ -2,7 +2,7 @@
 // Storage providers in memory, each with its manners, behind the carrier's and
 // the fetcher's interfaces.
 #include "messages/actors/fetch.hpp"
-#include "storage/blocks/block_io.hpp"
+#include "storage/ipld/block_io.hpp"
 
 #include <filesystem>
 #include <fstream>

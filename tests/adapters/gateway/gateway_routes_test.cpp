@@ -3,9 +3,9 @@
 #include "adapters/gateway/media_type.hpp"
 #include "adapters/gateway/request.hpp"
 #include "adapters/gateway/routes.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/data.hpp"
 #include "tests/adapters/http/server_fixture.hpp"
 

@@ -1,9 +1,9 @@
 // Which host and path lead to which site, and the gateway that serves such sites and fetches from the network.
 #include "adapters/gateway/routes.hpp"
 #include "adapters/gateway/subdomains.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/data.hpp"
 #include "tests/adapters/http/server_fixture.hpp"
 

@@ -1,8 +1,8 @@
 #pragma once
 // A DAG, a node that gives it out, and a layer over whatever a test puts there.
 #include "adapters/hot/layer.hpp"
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_writer.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/file_importer.hpp"
 #include "tests/adapters/client_fixture.hpp"
 #include "tests/support/temp_dir.hpp"

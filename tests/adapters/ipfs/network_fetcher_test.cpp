@@ -1,8 +1,8 @@
 // Which of the providers that routing names a fetch may dial.
 #include "adapters/ipfs/network_fetcher.hpp"
 
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "tests/adapters/http/server_fixture.hpp"
 
 namespace weir::ipfs {

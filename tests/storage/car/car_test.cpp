@@ -1,11 +1,11 @@
 #include "storage/car/car_file.hpp"
 
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/hash/digest.hpp"
 #include "storage/ipld/dag_cbor.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 #include "tests/support/derived_bytes.hpp"
 #include "tests/support/temp_dir.hpp"

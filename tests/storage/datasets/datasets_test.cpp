@@ -1,4 +1,3 @@
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_file.hpp"
 #include "storage/datasets/car_generator.hpp"
 #include "storage/datasets/index_reader.hpp"
@@ -6,6 +5,7 @@
 #include "storage/datasets/part_reader.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_cbor.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 #include "tests/support/cold_file_system.hpp"
 #include "tests/support/noise.hpp"

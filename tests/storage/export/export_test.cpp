@@ -1,11 +1,11 @@
 // Path resolution, CAR selection and tar archives. Every read fails once first, as with blocks that must be retrieved.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_parser.hpp"
 #include "storage/export/car_selector.hpp"
 #include "storage/export/tar_stream.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_cbor.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 
 #include <gtest/gtest.h>

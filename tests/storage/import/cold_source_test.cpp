@@ -1,6 +1,6 @@
 // Sources that are not in the page cache: how they are read, and that it makes no difference to the pieces.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/import/file_prefetcher.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "tests/storage/import/one_piece.hpp"
 #include "tests/support/cold_file_system.hpp"
 #include "tests/support/noise.hpp"

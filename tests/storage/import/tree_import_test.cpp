@@ -1,8 +1,8 @@
 #include "storage/import/tree_import.hpp"
 
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_file.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 #include "tests/storage/import/one_piece.hpp"

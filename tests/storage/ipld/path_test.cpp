@@ -1,11 +1,11 @@
 // Links of DAG-CBOR and DAG-JSON blocks, and paths along them.
 #include "storage/ipld/path.hpp"
 
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_cbor.hpp"
 #include "storage/ipld/dag_json.hpp"
 #include "storage/ipld/links.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 
 #include <gtest/gtest.h>
 

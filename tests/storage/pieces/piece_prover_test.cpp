@@ -1,9 +1,9 @@
 #include "storage/pieces/piece_prover.hpp"
 
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/pieces/piece_file.hpp"
 #include "tests/support/noise.hpp"
 #include "tests/support/temp_dir.hpp"

@@ -1,6 +1,6 @@
 // A large folder is read once for all of its pages and names, and the cache changes no result.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 #include "storage/unixfs/folder_cache.hpp"
 

@@ -1,8 +1,8 @@
 // What Kubo said about 45 trees (tests/data/unixfs.json): root, blocks and the
 // bytes of `ipfs dag export`, repeated by our importer, walk and CAR writer.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/hash/digest.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 

@@ -1,4 +1,4 @@
-#include "storage/blocks/memory_blocks.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/ipld/utf8.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 #include "storage/unixfs/murmur3.hpp"

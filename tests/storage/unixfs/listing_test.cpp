@@ -1,8 +1,8 @@
 // Folders are listed page by page: none reads more than it shows, and one is listed
 // to its end although its blocks come one by one and few of them can be kept.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 #include "storage/unixfs/tree_reader.hpp"
 

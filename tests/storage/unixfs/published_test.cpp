@@ -1,12 +1,12 @@
 // What Singularity's first and second generation published or made: CARs of
 // small trees with their piece CIDs, layouts of files, sizes before packing,
 // DAG-CBOR lists. Kubo agrees with the first; the second packs without folders.
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/car/car_writer.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_cbor.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/pieces/commp.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/unixfs/directory_builder.hpp"

@@ -1,6 +1,6 @@
-#include "storage/blocks/memory_blocks.hpp"
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/dag_pb.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "storage/unixfs/directory_builder.hpp"
 #include "storage/unixfs/directory_node.hpp"
 #include "storage/unixfs/file_reader.hpp"

@@ -1,6 +1,6 @@
 // Chunks of uploads wait for each other to be hashed together: nobody may notice.
 #include "actors/store/content/chunk_queue.hpp"
-#include "storage/blocks/memory_blocks.hpp"
+#include "storage/ipld/memory_blocks.hpp"
 #include "tests/support/noise.hpp"
 
 #include <gtest/gtest.h>
