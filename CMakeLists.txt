@@ -17,7 +17,7 @@ include(WeirRoom)
 
 find_package(CapnProto CONFIG REQUIRED)
 find_package(Threads REQUIRED)
-# scan_bound.hpp and compaction_scheduler.cpp in storage/records rely on this version's iterator and statistics.
+# scan_bound.hpp and compaction_scheduler.cpp in storage/records/leveldb rely on this version's internals.
 find_package(leveldb 1.23.0 EXACT CONFIG REQUIRED)
 find_package(OpenSSL REQUIRED)
 find_package(PkgConfig REQUIRED)

@@ -9,7 +9,7 @@
 #include "actors/model/queue/daily_time.hpp"
 #include "messages/types/text.hpp"
 #include "storage/import/saved_patterns.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 #include <filesystem>

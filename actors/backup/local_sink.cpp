@@ -20,7 +20,7 @@
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/md5.hpp"
 #include "storage/import/extra_attributes.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/support/real_size.hpp"
 
 #include <fcntl.h>

@@ -5,7 +5,7 @@
 #include "actors/model/verdict/repair_sources.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir {
 

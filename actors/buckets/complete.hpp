@@ -2,7 +2,7 @@
 // The reads and transactions of the bucket processor.
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <map>
 #include <set>

@@ -5,7 +5,7 @@
 #include "actors/buckets/open_buckets.hpp"
 #include "actors/model/buckets/rules.hpp"
 #include "actors/support/committer.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <map>
 

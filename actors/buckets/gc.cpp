@@ -12,7 +12,7 @@
 #include "actors/model/gate/failing_twins.hpp"
 #include "actors/store/content/stretches.hpp"
 #include "actors/support/service/service.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <set>
 

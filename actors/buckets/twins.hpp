@@ -3,7 +3,7 @@
 // would stay lost although the bytes are back.
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <map>
 #include <set>

@@ -7,7 +7,7 @@
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/store/holdings/pins.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {

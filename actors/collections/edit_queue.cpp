@@ -4,8 +4,8 @@
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/holdings/usage.hpp"
-#include "storage/records/content_groups.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/content_groups.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {

@@ -10,7 +10,7 @@
 #include "actors/model/credentials/shared_entries.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "storage/import/extra_attributes.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 

@@ -13,7 +13,7 @@
 #include "actors/store/holdings/room_requests.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "storage/hash/md5.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <caf/send.hpp>

@@ -3,7 +3,7 @@
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/model/gate/release_gate.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 

@@ -4,7 +4,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/store/content/locked_copies.hpp"
 #include "storage/filecoin/provider_filter.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <set>
 

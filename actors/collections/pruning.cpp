@@ -7,8 +7,8 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/version_release.hpp"
-#include "storage/records/set_counts.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/set_counts.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 #include <deque>

@@ -10,7 +10,7 @@
 #include "actors/store/holdings/usage.hpp"
 #include "messages/types/text.hpp"
 #include "storage/datasets/name_escape.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::schema {
 

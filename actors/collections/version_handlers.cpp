@@ -4,7 +4,7 @@
 #include "actors/collections/pruning.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/store/content/upload.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::collections {

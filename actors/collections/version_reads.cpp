@@ -2,7 +2,7 @@
 
 #include "actors/support/search_text.hpp"
 #include "messages/types/text.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 namespace weir::collections {
 

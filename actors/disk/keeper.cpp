@@ -19,7 +19,7 @@
 #include "messages/actors/ipfs.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/accounts.hpp"
-#include "storage/records/damage_note.hpp"
+#include "storage/records/leveldb/damage_note.hpp"
 
 #include <algorithm>
 #include <set>

@@ -1,6 +1,6 @@
 #pragma once
-// Keeps the pins of a node without a cluster in their owners' accounts (storage/records/usage.hpp). The pins of a
-// cluster are shared records, which count by themselves. The operator's pins have no claims.
+// Keeps the pins of a node without a cluster in their owners' accounts (storage/records/groups/usage.hpp). The pins of
+// a cluster are shared records, which count by themselves. The operator's pins have no claims.
 #include "actors/store/holdings/reservation.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/store.hpp"

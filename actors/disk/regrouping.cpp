@@ -1,9 +1,9 @@
 #include "actors/disk/regrouping.hpp"
 
 #include "actors/model/contents/placed_sets.hpp"
-#include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/group_settlement.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <algorithm>
 

@@ -11,7 +11,7 @@
 #include "actors/store/holdings/stored_copies.hpp"
 #include "actors/store/local_store/losses.hpp"
 #include "storage/ipld/links.hpp"
-#include "storage/records/other_databases.hpp"
+#include "storage/records/leveldb/other_databases.hpp"
 #include "storage/records/tables.hpp"
 
 #include <algorithm>

@@ -21,7 +21,7 @@
 #include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/chain_view.hpp"
 #include "messages/types/text.hpp"
-#include "storage/records/other_databases.hpp"
+#include "storage/records/leveldb/other_databases.hpp"
 #include "storage/support/write_probe.hpp"
 
 #include <algorithm>

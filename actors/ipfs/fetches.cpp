@@ -2,7 +2,7 @@
 
 #include "actors/ipfs/swarm/swarm_host.hpp"
 #include "actors/model/ffs/instances.hpp"
-#include "storage/records/usage.hpp"
+#include "storage/records/groups/usage.hpp"
 
 namespace weir {
 

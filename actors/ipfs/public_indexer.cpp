@@ -8,7 +8,7 @@
 #include "storage/blocks/block_store.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
-#include "storage/records/group_expansion.hpp"
+#include "storage/records/groups/group_expansion.hpp"
 
 #include <map>
 #include <set>

@@ -4,7 +4,7 @@
 #include "actors/store/content/changes.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "messages/types/text.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <charconv>
 

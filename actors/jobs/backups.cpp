@@ -7,8 +7,8 @@
 #include "actors/model/replicas/pins.hpp"
 #include "actors/store/holdings/pieces/block_index.hpp"
 #include "messages/types/times.hpp"
-#include "storage/records/backup.hpp"
 #include "storage/records/facts.hpp"
+#include "storage/records/repair/backup.hpp"
 #include "storage/support/data_folder.hpp"
 
 #include <algorithm>

@@ -2,7 +2,7 @@
 
 #include "actors/model/replicas/components.hpp"
 #include "actors/support/prepare.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/replication/older_version.hpp"
 
 #include <caf/typed_event_based_actor.hpp>

@@ -2,7 +2,7 @@
 
 #include "actors/collections/entries.hpp"
 #include "actors/store/content/stretches.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 

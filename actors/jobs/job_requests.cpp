@@ -7,7 +7,7 @@
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "actors/store/content/stretches.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 namespace weir::queue {
 

@@ -7,7 +7,7 @@
 #include "actors/model/gate/version_release.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/store/content/changes.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 namespace weir::queue {
 

@@ -1,6 +1,6 @@
 #include "actors/records/log_tail.hpp"
 
-#include "storage/records/group_expansion.hpp"
+#include "storage/records/groups/group_expansion.hpp"
 
 namespace weir {
 

@@ -1,7 +1,7 @@
 #include "actors/records/state_watches.hpp"
 
-#include "storage/records/group_expansion.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/groups/group_expansion.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 #include "actors/support/request.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir {
 

@@ -12,6 +12,6 @@
 #include "storage/blocks/block_store.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/proposal.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/records/version_tables.hpp"
 #include "storage/support/file.hpp"

@@ -104,8 +104,8 @@ struct content {
   bool allow_padding = false; ///< its piece needs no approval, however much of it is padding
   /// Decided when it is assigned to a bucket. From then on it is packed into encrypted pieces only if this is `on`.
   encryption_choice encryption = encryption_choice::inherit;
-  /// Set by readers for a member of a group (storage/records/content_groups.hpp). It is not among the `fields`, so no
-  /// API shows it.
+  /// Set by readers for a member of a group (storage/records/groups/content_groups.hpp). It is not among the `fields`,
+  /// so no API shows it.
   group_id group{};
 
   template <class Self, class V>

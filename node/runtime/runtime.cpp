@@ -32,8 +32,8 @@
 #include "storage/blocks/block_store.hpp"
 #include "storage/encrypted/listed_blocks.hpp"
 #include "storage/ethereum/account.hpp"
-#include "storage/records/mend.hpp"
-#include "storage/records/repair.hpp"
+#include "storage/records/repair/mend.hpp"
+#include "storage/records/repair/repair.hpp"
 
 #include <caf/logger.hpp>
 #include <caf/send.hpp>

@@ -4,7 +4,7 @@
 #include "storage/blocks/pack_index.hpp"
 #include "storage/blocks/packed_filter.hpp"
 #include "storage/blocks/place_cache.hpp"
-#include "storage/records/database.hpp"
+#include "storage/records/engine/database.hpp"
 
 #include <shared_mutex>
 #include <thread>

@@ -1,6 +1,6 @@
 // What the disk shows of the packs when a store is opened, and what a crash left.
 #include "storage/blocks/pack_files.hpp"
-#include "storage/records/database_files.hpp"
+#include "storage/records/leveldb/database_files.hpp"
 
 namespace weir {
 

@@ -1,6 +1,6 @@
 #include "storage/cache/cache_map.hpp"
 
-#include "storage/records/database_folder.hpp"
+#include "storage/records/leveldb/database_folder.hpp"
 
 #include <leveldb/write_batch.h>
 

@@ -4,7 +4,7 @@
 #include "storage/hash/block_cid.hpp"
 #include "storage/ipld/block_io.hpp"
 #include "storage/ipld/dag_cbor.hpp"
-#include "storage/records/database_folder.hpp"
+#include "storage/records/leveldb/database_folder.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>

@@ -1,7 +1,7 @@
 #include "storage/replication/synced_map.hpp"
 
-#include "storage/records/engine.hpp"
-#include "storage/records/other_databases.hpp"
+#include "storage/records/engine/engine.hpp"
+#include "storage/records/leveldb/other_databases.hpp"
 
 namespace weir::records {
 

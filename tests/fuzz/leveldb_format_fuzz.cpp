@@ -1,4 +1,4 @@
-#include "storage/records/leveldb_format.hpp"
+#include "storage/records/leveldb/leveldb_format.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace weir;

@@ -5,8 +5,8 @@
 #include "adapters/raft/raft_format.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/binary.hpp"
-#include "storage/records/state_copy.hpp"
-#include "storage/records/transaction_codec.hpp"
+#include "storage/records/format/transaction_codec.hpp"
+#include "storage/records/repair/state_copy.hpp"
 #include "tests/fuzz/fuzz.hpp"
 
 using namespace weir;

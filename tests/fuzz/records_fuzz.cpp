@@ -1,7 +1,7 @@
 // The first byte chooses the record, the rest is what a table would hold.
 #include "storage/records/codec.hpp"
+#include "storage/records/format/layout.hpp"
 #include "storage/records/group_tables.hpp"
-#include "storage/records/layout.hpp"
 #include "storage/records/tables.hpp"
 #include "tests/fuzz/fuzz.hpp"
 

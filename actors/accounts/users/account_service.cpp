@@ -1,6 +1,6 @@
 #include "actors/accounts/users/account_service.hpp"
 
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::accounts {

@@ -5,7 +5,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/store/content/changes.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::accounts {

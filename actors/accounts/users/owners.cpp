@@ -8,7 +8,7 @@
 #include "actors/store/holdings/pin_holders.hpp"
 #include "actors/store/holdings/pins.hpp"
 #include "actors/store/holdings/unpinned.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::accounts {
 

@@ -6,7 +6,7 @@
 #include "actors/support/service/ask.hpp"
 #include "messages/support/log.hpp"
 #include "storage/import/saved_patterns.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 

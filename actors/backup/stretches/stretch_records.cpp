@@ -16,7 +16,7 @@
 #include "actors/store/content/changes.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "actors/store/pieces/reuse_checks.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <algorithm>

@@ -27,8 +27,8 @@
 #include "storage/records/copy_evidence.hpp"
 #include "storage/records/derived_indexes.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/groups/usage.hpp"
 #include "storage/records/sync_run_table.hpp"
-#include "storage/records/usage.hpp"
 #include "storage/records/version_tables.hpp"
 #include "storage/replication/older_version.hpp"
 

@@ -1,7 +1,7 @@
 // The replica's proposals, and the leader's handling of them.
 #include "actors/cluster/consensus/replica.hpp"
+#include "storage/records/format/transaction_codec.hpp"
 #include "storage/records/transaction_builder.hpp"
-#include "storage/records/transaction_codec.hpp"
 
 namespace weir::cluster {
 

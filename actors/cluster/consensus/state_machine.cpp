@@ -2,7 +2,7 @@
 
 #include "actors/cluster/consensus/copy_target.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/records/transaction_codec.hpp"
+#include "storage/records/format/transaction_codec.hpp"
 #include "storage/replication/older_version.hpp"
 
 namespace weir::cluster {

@@ -4,7 +4,7 @@
 // again.
 #include "actors/model/cluster/consensus_records.hpp"
 #include "messages/actors/replicated_log.hpp"
-#include "storage/records/state_copy.hpp"
+#include "storage/records/repair/state_copy.hpp"
 
 namespace weir::cluster {
 

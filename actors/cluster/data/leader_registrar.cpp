@@ -5,7 +5,7 @@
 #include "actors/store/member_copies/cluster_waits.hpp"
 #include "actors/store/member_copies/release_check.hpp"
 #include "actors/support/subscription.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/support/crash_point.hpp"
 
 #include <deque>

@@ -8,7 +8,7 @@
 #include "actors/store/member_copies/cluster_waits.hpp"
 #include "actors/store/member_copies/piece_copies.hpp"
 #include "actors/support/subscription.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/support/crash_point.hpp"
 
 namespace weir::cluster {

@@ -1,7 +1,7 @@
 #include "actors/filecoin/wallet/low_funds_reporter.hpp"
 
 #include "storage/filecoin/address_text.hpp"
-#include "storage/records/belongings.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 namespace weir {
 

@@ -4,7 +4,7 @@
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/market.hpp"
 #include "storage/filecoin/rle_plus.hpp"
-#include "storage/records/belongings.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 #include <set>
 

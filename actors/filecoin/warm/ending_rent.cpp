@@ -11,7 +11,7 @@
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/verdict/copy_inspector.hpp"
 #include "actors/model/warm/copies.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <algorithm>
 

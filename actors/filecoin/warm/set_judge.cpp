@@ -8,8 +8,8 @@
 #include "actors/model/warm/costs.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"
-#include "storage/records/belongings.hpp"
 #include "storage/records/copy_evidence.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 #include <algorithm>
 

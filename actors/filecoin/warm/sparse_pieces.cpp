@@ -11,7 +11,7 @@
 #include "actors/model/pieces/wanted_part.hpp"
 #include "actors/model/warm/costs.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

@@ -7,7 +7,7 @@
 #include "actors/model/verdict/copy_inspector.hpp"
 #include "actors/recovery/runs/readable_copies.hpp"
 #include "storage/filecoin/address_text.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 #include "actors/health/conditions/data_conditions.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

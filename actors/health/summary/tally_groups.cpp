@@ -1,7 +1,7 @@
 // How the totals follow groups of contents. A change of a group costs the same however many members it has.
 #include "actors/health/summary/tally.hpp"
-#include "storage/records/content_groups.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::health {
 

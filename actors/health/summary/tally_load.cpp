@@ -2,9 +2,9 @@
 #include "actors/health/summary/tally.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "messages/support/log.hpp"
-#include "storage/records/content_groups.hpp"
 #include "storage/records/group_tables.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/content_groups.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <algorithm>
 

@@ -1,6 +1,6 @@
 #pragma once
 // The limits on the number of things that one owner has. The operator has none of them.
-#include "storage/records/usage.hpp"
+#include "storage/records/groups/usage.hpp"
 
 namespace weir::accounts {
 

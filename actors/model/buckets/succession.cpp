@@ -1,7 +1,7 @@
 #include "actors/model/buckets/succession.hpp"
 
 #include "actors/model/buckets/rules.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

@@ -3,7 +3,7 @@
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/costs.hpp"
 #include "actors/model/warm/storage_rules.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir {
 

@@ -9,7 +9,7 @@
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/forecast.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #include "actors/model/budgets/piece_shares.hpp"
 
 #include "actors/model/deals/repair_rule.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 #include <map>

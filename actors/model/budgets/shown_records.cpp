@@ -1,6 +1,6 @@
 #include "actors/support/schema/shown_records.hpp"
 #include "actors/model/budgets/tables.hpp"
-#include "storage/records/belongings.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 namespace weir {
 

@@ -7,8 +7,8 @@
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/early_copy.hpp"
 #include "storage/filecoin/address_text.hpp"
-#include "storage/records/belongings.hpp"
 #include "storage/records/copy_evidence.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 #include <algorithm>
 #include <cctype>

@@ -1,7 +1,7 @@
 #pragma once
 // The contents of a piece as sets, for rules that also need to know how each is placed there.
 #include "actors/model/contents/old_place.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <set>
 

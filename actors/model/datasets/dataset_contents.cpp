@@ -6,7 +6,7 @@
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/records/loose_contents.hpp"
 
 #include <algorithm>

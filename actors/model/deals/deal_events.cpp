@@ -1,7 +1,7 @@
 #include "actors/model/deals/deal_events.hpp"
 
 #include "storage/filecoin/address_text.hpp"
-#include "storage/records/belongings.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 namespace weir {
 

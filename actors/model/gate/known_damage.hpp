@@ -1,7 +1,7 @@
 #pragma once
 // While damage to the records is known, the gate allows only a forced release (internal to actors/model/gate).
 #include "actors/model/gate/release_gate.hpp"
-#include "storage/records/damage_note.hpp"
+#include "storage/records/leveldb/damage_note.hpp"
 
 namespace weir {
 

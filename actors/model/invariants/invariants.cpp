@@ -6,8 +6,8 @@
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
-#include "storage/records/group_settlement.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/groups/group_settlement.hpp"
 
 #include <algorithm>
 #include <map>

@@ -1,7 +1,7 @@
 #include "actors/model/ipfs/public_roots.hpp"
 
 #include "storage/hash/cid_names.hpp"
-#include "storage/records/usage.hpp"
+#include "storage/records/groups/usage.hpp"
 
 namespace weir {
 

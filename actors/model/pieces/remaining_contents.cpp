@@ -1,7 +1,7 @@
 #include "actors/model/pieces/remaining_contents.hpp"
 
 #include "actors/model/contents/old_place.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir {
 

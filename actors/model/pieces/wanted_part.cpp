@@ -5,7 +5,7 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/pieces/compressed_share.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 #include <functional>

@@ -5,8 +5,8 @@
 #include "actors/model/queue/job_schedule.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/import/saved_patterns.hpp"
-#include "storage/records/content_groups.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/content_groups.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 

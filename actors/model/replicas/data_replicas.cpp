@@ -2,7 +2,7 @@
 
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/replicas/batches.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::cluster {
 

@@ -1,7 +1,7 @@
 #include "actors/model/verdict/collection_sets.hpp"
 
 #include "actors/model/contents/entry_content.hpp"
-#include "storage/records/count_rows.hpp"
+#include "storage/records/groups/count_rows.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <set>

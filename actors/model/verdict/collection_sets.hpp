@@ -1,6 +1,6 @@
 #pragma once
 // The current files of a collection, by the sets of their contents.
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 namespace weir {
 

@@ -2,7 +2,7 @@
 
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/verdict/verdict.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::repair {
 

@@ -4,7 +4,7 @@
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/verdict/verdict.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

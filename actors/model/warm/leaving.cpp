@@ -4,7 +4,7 @@
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/tables.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::warm {
 

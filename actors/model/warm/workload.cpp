@@ -4,7 +4,7 @@
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/storage_rules.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

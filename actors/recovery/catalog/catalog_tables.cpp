@@ -6,8 +6,8 @@
 #include "actors/model/datasets/replication_tables.hpp"
 #include "messages/types/queue.hpp"
 #include "storage/records/derived_indexes.hpp"
-#include "storage/records/group_expansion.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/groups/group_expansion.hpp"
 #include "storage/records/sync_run_table.hpp"
 #include "storage/records/version_tables.hpp"
 

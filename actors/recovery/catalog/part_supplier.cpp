@@ -7,8 +7,8 @@
 #include "actors/recovery/catalog/part_rows.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
 #include "messages/support/log.hpp"
-#include "storage/records/content_groups.hpp"
 #include "storage/records/group_tables.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/records/sync_run_table.hpp"
 #include "storage/support/file.hpp"
 

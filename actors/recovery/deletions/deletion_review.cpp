@@ -11,7 +11,7 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "actors/recovery/catalog/name_coverage.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <algorithm>
 

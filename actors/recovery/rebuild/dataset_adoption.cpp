@@ -16,7 +16,7 @@
 #include "storage/datasets/discarding_sink.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/pieces/piece_tree.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

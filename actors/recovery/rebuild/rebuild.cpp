@@ -11,7 +11,7 @@
 #include "storage/ethereum/text.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/pieces/piece_cid.hpp"
-#include "storage/records/usage_recount.hpp"
+#include "storage/records/engine/usage_recount.hpp"
 
 #include <algorithm>
 

@@ -1,7 +1,7 @@
 #pragma once
 // Writes records in bounded batches, and reads them as the uncommitted changes leave them.
 #include "actors/recovery/rebuild/batch_writer.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 namespace weir::recovery {
 

@@ -8,7 +8,7 @@
 #include "actors/recovery/runs/safe_runs.hpp"
 #include "actors/support/service/gate_wakeups.hpp"
 #include "actors/support/subscription.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

@@ -10,7 +10,7 @@
 #include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "messages/types/times.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 #include <map>

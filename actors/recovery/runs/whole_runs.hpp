@@ -2,7 +2,7 @@
 // Whether a run is whole: it reached the end of its source, and every entry that its collection had then can be read.
 // A read of the collection at the run's end gives those entries. Every function blocks.
 #include "actors/collections/sync_runs.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <set>
 

@@ -6,7 +6,7 @@
 #include "actors/recovery/catalog/pending_changes.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"
 #include "messages/types/times.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
 

@@ -8,7 +8,7 @@
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "actors/store/content/changes.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
 #include <map>

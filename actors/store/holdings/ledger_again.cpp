@@ -8,8 +8,8 @@
 #include "actors/store/holdings/ledger_rows.hpp"
 #include "messages/support/log.hpp"
 #include "storage/ipld/links.hpp"
-#include "storage/records/damage_note.hpp"
-#include "storage/records/local_mark.hpp"
+#include "storage/records/leveldb/damage_note.hpp"
+#include "storage/records/leveldb/local_mark.hpp"
 
 namespace weir {
 

@@ -10,7 +10,7 @@
 #include "messages/types/varint.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/ipld/links.hpp"
-#include "storage/records/local_mark.hpp"
+#include "storage/records/leveldb/local_mark.hpp"
 
 namespace weir {
 

@@ -4,8 +4,8 @@
 // Whether new bytes duplicate or replace stored ones is known only when they are committed. A reservation may therefore
 // exceed the free quota by the size of something that the owner stores, and the commit decides. Only the part that fits
 // keeps others out. Reservations are in memory and count on this member of a cluster.
+#include "storage/records/groups/usage.hpp"
 #include "storage/records/store.hpp"
-#include "storage/records/usage.hpp"
 
 namespace weir::accounts {
 

@@ -4,7 +4,7 @@
 #include "actors/store/holdings/shared_pin_set.hpp"
 #include "actors/store/holdings/unpinned_usage.hpp"
 #include "messages/types/accounts.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #pragma once
 // What an owner stores, and the one check of a quota, for users and FFS instances.
 //
-// Usage is the owner's account (storage/records/usage.hpp), plus what only this node has: reservations for uploads and
-// parts (reservation.hpp), and unpinned blocks. Reading it costs the same at any size.
+// Usage is the owner's account (storage/records/groups/usage.hpp), plus what only this node has: reservations for
+// uploads and parts (reservation.hpp), and unpinned blocks. Reading it costs the same at any size.
 //
 // Transactions that would exceed a quota together must conflict. The free part of a user's quota is divided among 16
 // `quota_share` records, so that parallel uploads rarely do. An instance's transactions rewrite the instance's record.

@@ -13,7 +13,7 @@
 #include "actors/store/piece_reader/provider_sources.hpp"
 #include "messages/support/log.hpp"
 #include "storage/pieces/piece_file.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/support/file.hpp"
 
 namespace weir::local_store {

@@ -9,7 +9,7 @@
 #include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
 #include "messages/actors/pieces.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <set>
 

@@ -1,6 +1,6 @@
 #include "actors/support/service/commit_batcher.hpp"
 
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir {
 

@@ -5,7 +5,7 @@
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/deals/estimate.hpp"
 #include "storage/filecoin/address_text.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::api::estuary {
 

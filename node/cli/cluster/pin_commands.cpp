@@ -1,10 +1,10 @@
 #include "node/cli/cluster/pin_commands.hpp"
 
 #include "messages/types/units.hpp"
-#include "node/cli/commands/api_command.hpp"
-#include "node/cli/commands/await_event.hpp"
-#include "node/cli/commands/ipfs.hpp"
+#include "node/cli/ipfs/ipfs.hpp"
 #include "node/cli/patience.hpp"
+#include "node/cli/support/api_command.hpp"
+#include "node/cli/support/await_event.hpp"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #include "node/cli/datasets/collection_files.hpp"
 
-#include "node/cli/commands/content_tree.hpp"
-#include "node/cli/trees/node_trees.hpp"
-#include "node/cli/trees/tree_reads.hpp"
+#include "node/cli/store/downloads/node_trees.hpp"
+#include "node/cli/store/downloads/tree_reads.hpp"
+#include "node/cli/support/content_tree.hpp"
 #include "storage/datasets/name_escape.hpp"
 
 #include <map>

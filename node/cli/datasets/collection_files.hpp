@@ -1,7 +1,7 @@
 #pragma once
 // Shows a collection through the interface of a data set's files, for `weir mount`.
-#include "node/cli/commands/resolved_name.hpp"
 #include "node/cli/datasets/dataset_files.hpp"
+#include "node/cli/support/resolved_name.hpp"
 
 namespace weir::cli {
 

@@ -1,6 +1,6 @@
 #include "node/cli/datasets/dataset_tree.hpp"
 
-#include "node/cli/trees/tree_download.hpp"
+#include "node/cli/store/downloads/tree_download.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/name_escape.hpp"
 

@@ -1,7 +1,7 @@
 #pragma once
 // The files of a data set as a stored tree.
 #include "node/cli/datasets/dataset_files.hpp"
-#include "node/cli/trees/stored_tree.hpp"
+#include "node/cli/store/downloads/stored_tree.hpp"
 
 namespace weir::cli {
 

@@ -1,8 +1,8 @@
 #pragma once
 // The part of `car extract --all` that restores data sets. Only the index says how the parts of a split file are
 // joined.
-#include "node/cli/tools/car_input.hpp"
-#include "node/cli/trees/output_sync.hpp"
+#include "node/cli/store/downloads/output_sync.hpp"
+#include "node/cli/store/offline/car_input.hpp"
 
 namespace weir::cli {
 

@@ -1,8 +1,8 @@
 // weir rep, and the commands for single deals, tracked clients and provider metrics.
 #include "messages/types/text.hpp"
-#include "node/cli/commands/api_command.hpp"
-#include "node/cli/commands/encryption.hpp"
 #include "node/cli/datasets/commands.hpp"
+#include "node/cli/filecoin/encryption.hpp"
+#include "node/cli/support/api_command.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 #include "storage/support/text_file.hpp"
 

@@ -3,11 +3,11 @@
 #include "adapters/http/outbound.hpp"
 #include "adapters/json/writer.hpp"
 #include "messages/types/safe_text.hpp"
-#include "node/cli/commands/api_command.hpp"
-#include "node/cli/commands/names.hpp"
 #include "node/cli/help.hpp"
 #include "node/cli/program/aliases.hpp"
 #include "node/cli/program/commands.hpp"
+#include "node/cli/support/api_command.hpp"
+#include "node/cli/support/names.hpp"
 
 #include <algorithm>
 #include <ostream>

@@ -1,7 +1,7 @@
 #include "node/cli/recovery/chain_options.hpp"
 
-#include "node/cli/commands/node_log.hpp"
 #include "node/cli/setup/networks.hpp"
+#include "node/cli/support/node_log.hpp"
 #include "node/runtime/open_files.hpp"
 
 #include <csignal>

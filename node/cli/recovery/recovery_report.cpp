@@ -3,8 +3,8 @@
 #include "adapters/json/writer.hpp"
 #include "messages/types/times.hpp"
 #include "messages/types/units.hpp"
-#include "node/cli/commands/operator_credentials.hpp"
-#include "node/cli/commands/shared.hpp"
+#include "node/cli/accounts/operator_credentials.hpp"
+#include "node/cli/support/shared.hpp"
 #include "node/config/recovered_settings.hpp"
 #include "storage/filecoin/address_text.hpp"
 

@@ -1,7 +1,7 @@
 #include "node/cli/setup/market_price.hpp"
 
 #include "messages/types/safe_text.hpp"
-#include "node/cli/commands/placement.hpp"
+#include "node/cli/filecoin/placement.hpp"
 #include "node/config/default_file.hpp"
 #include "node/runtime/runtime.hpp"
 #include "storage/support/file.hpp"

@@ -1,6 +1,6 @@
 #pragma once
 // The price of market deals, for `weir init`.
-#include "node/cli/commands/shared.hpp"
+#include "node/cli/support/shared.hpp"
 #include "node/config/options.hpp"
 
 namespace weir::cli {

@@ -8,8 +8,8 @@
 #include "messages/types/text.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "node/operations/resolve/price_share.hpp"
-#include "storage/records/content_groups.hpp"
 #include "storage/records/content_order.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 

@@ -5,7 +5,7 @@
 #include "actors/model/credentials/grants.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "node/operations/collections/safe_runs.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <algorithm>
 

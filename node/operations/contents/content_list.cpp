@@ -6,7 +6,7 @@
 #include "node/operations/contents/content_paths.hpp"
 #include "storage/hash/cid_names.hpp"
 #include "storage/records/content_order.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <set>
 

@@ -3,7 +3,7 @@
 #include "actors/model/verdict/verdict_fields.hpp"
 #include "node/operations/core/evidence.hpp"
 #include "node/operations/core/pages.hpp"
-#include "storage/records/belongings.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 #include <map>
 

@@ -9,7 +9,7 @@
 #include "node/config/tree_settings.hpp"
 #include "node/operations/contents/views.hpp"
 #include "node/operations/deals/estimate.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/records/version_tables.hpp"
 
 #include <set>

@@ -1,7 +1,7 @@
 // The journal in pages: transactions with their events.
 #include "actors/model/ffs/webhook_rules.hpp"
 #include "node/operations/events/transactions.hpp"
-#include "storage/records/group_expansion.hpp"
+#include "storage/records/groups/group_expansion.hpp"
 
 namespace weir::api::event_ops {
 

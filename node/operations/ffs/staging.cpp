@@ -1,7 +1,7 @@
 // The data that instances hold on this node, staged or hot, and the collection of stale staged data.
 #include "node/operations/core/pages.hpp"
 
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir::schema {
 

@@ -2,7 +2,7 @@
 // Whether the seed words would bring back what a name means, under that name.
 #include "actors/recovery/catalog/name_coverage.hpp"
 #include "node/operations/resolve/resolved_name.hpp"
-#include "storage/records/set_counts.hpp"
+#include "storage/records/groups/set_counts.hpp"
 
 #include <set>
 

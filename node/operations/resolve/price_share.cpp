@@ -5,7 +5,7 @@
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/costs.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
 #include <cmath>

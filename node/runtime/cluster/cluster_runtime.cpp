@@ -17,7 +17,7 @@
 #include "node/runtime/startup/ask.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "node/support/wall_clock.hpp"
-#include "storage/records/database_files.hpp"
+#include "storage/records/leveldb/database_files.hpp"
 
 #include <caf/send.hpp>
 #include <csignal>

@@ -8,7 +8,7 @@
 #include "node/runtime/cluster/shared_keys.hpp"
 #include "node/runtime/startup/first_start.hpp"
 #include "node/support/wall_clock.hpp"
-#include "storage/records/repair.hpp"
+#include "storage/records/repair/repair.hpp"
 #include "storage/support/checksum.hpp"
 
 #include <fcntl.h>

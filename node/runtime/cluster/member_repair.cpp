@@ -8,7 +8,7 @@
 #include "node/runtime/cluster/founding.hpp"
 #include "node/runtime/cluster/joining.hpp"
 #include "node/support/folder/folder_parts.hpp"
-#include "storage/records/repair.hpp"
+#include "storage/records/repair/repair.hpp"
 
 #include <fstream>
 #include <unistd.h>

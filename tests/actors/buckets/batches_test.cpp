@@ -2,7 +2,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/ipfs/tables.hpp"
 #include "storage/hash/block_cid.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "tests/actors/support/bucket_requests.hpp"
 
 namespace weir::test {

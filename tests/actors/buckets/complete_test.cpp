@@ -1,5 +1,5 @@
 // A bucket that takes a first, a middle and a last transaction to complete.
-#include "storage/records/group_expansion.hpp"
+#include "storage/records/groups/group_expansion.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {

@@ -2,7 +2,7 @@
 #include "actors/collections/entry_cache.hpp"
 #include "actors/collections/multipart_store.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <random>

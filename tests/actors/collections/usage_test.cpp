@@ -2,8 +2,8 @@
 #include "actors/collections/entries.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/records/backup.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
+#include "storage/records/repair/backup.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <random>

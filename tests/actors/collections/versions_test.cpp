@@ -6,8 +6,8 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "messages/types/replication.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "storage/records/store.hpp"
-#include "storage/records/transaction_batch.hpp"
 #include "tests/support/counting_reader.hpp"
 #include "tests/support/temp_dir.hpp"
 

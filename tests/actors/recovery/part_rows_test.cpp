@@ -1,6 +1,6 @@
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/catalog/part_rows.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 
 namespace weir::test {

@@ -2,7 +2,7 @@
 #include "actors/health/summary/tally.hpp"
 #include "node/operations/schema/json.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/support/counting_reader.hpp"
 #include "tests/support/temp_dir.hpp"

@@ -1,6 +1,6 @@
 // `weir offline`: a manifest says what CARs are, and finds what was changed.
 #include "adapters/json/value.hpp"
-#include "node/cli/tools/manifest.hpp"
+#include "node/cli/store/offline/manifest.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "tests/node/cli/typed.hpp"
 #include "tests/support/temp_dir.hpp"

@@ -1,6 +1,6 @@
 // Where commands write: whole files under their names, links followed, pipes
 // and devices written as they stand.
-#include "node/cli/tools/output.hpp"
+#include "node/cli/store/downloads/output.hpp"
 #include "tests/node/cli/typed.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 #include "tests/support/temp_dir.hpp"

@@ -1,9 +1,9 @@
 // The errors after which commands try again.
 #include "node/cli/transient_errors.hpp"
 
+#include "node/cli/collections/sync/sync_target.hpp"
 #include "node/cli/patience.hpp"
-#include "node/cli/sync/sync_target.hpp"
-#include "node/cli/trees/tree_reads.hpp"
+#include "node/cli/store/downloads/tree_reads.hpp"
 #include "node/support/problem.hpp"
 
 #include <gtest/gtest.h>

@@ -1,8 +1,8 @@
 // What a member may write at the previous feature level, and the tombstones in a cluster's journal.
 #include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
-#include "storage/records/layout.hpp"
-#include "storage/records/state_copy.hpp"
+#include "storage/records/format/layout.hpp"
+#include "storage/records/repair/state_copy.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "storage/replication/older_version.hpp"
 #include "tests/support/temp_dir.hpp"

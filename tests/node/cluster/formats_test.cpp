@@ -6,8 +6,8 @@
 #include "node/operations/core/hot_reads.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/schema/binary.hpp"
-#include "storage/records/state_copy.hpp"
-#include "storage/records/transaction_codec.hpp"
+#include "storage/records/format/transaction_codec.hpp"
+#include "storage/records/repair/state_copy.hpp"
 #include "tests/storage/records/samples.hpp"
 
 #include <fstream>

@@ -2,7 +2,7 @@
 //
 // After every step: no acknowledged write is lost, equal revisions have equal records, no piece has more than six
 // deals, and a watcher that moves between the members sees no gap.
-#include "storage/records/layout.hpp"
+#include "storage/records/format/layout.hpp"
 #include "tests/node/cluster/simulated_cluster.hpp"
 
 namespace weir::cluster::simulation {

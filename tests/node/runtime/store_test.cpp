@@ -1,7 +1,7 @@
 // The block store from outside: figures, check, garbage and pins, of a node
 // that runs and of one that stands.
 #include "node/cli/program/run.hpp"
-#include "node/cli/tools/stand_in.hpp"
+#include "node/cli/store/offline/stand_in.hpp"
 #include "tests/node/runtime/node_fixture.hpp"
 
 #include <fstream>

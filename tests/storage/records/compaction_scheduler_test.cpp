@@ -1,4 +1,4 @@
-#include "storage/records/compaction_scheduler.hpp"
+#include "storage/records/leveldb/compaction_scheduler.hpp"
 
 #include "tests/support/temp_dir.hpp"
 

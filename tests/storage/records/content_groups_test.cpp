@@ -2,7 +2,7 @@
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "storage/records/group_tables.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "tests/storage/records/group_fixture.hpp"
 
 #include <gtest/gtest.h>

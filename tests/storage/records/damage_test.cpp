@@ -1,5 +1,5 @@
 // Flipped bytes, kills between any two steps, and a full disk.
-#include "storage/records/local_mark.hpp"
+#include "storage/records/leveldb/local_mark.hpp"
 #include "storage/support/crash_point.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 #include "tests/support/file_faults.hpp"

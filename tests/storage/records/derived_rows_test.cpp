@@ -1,12 +1,12 @@
 // Compares what the store derives with what the records say, over random transactions.
-#include "storage/records/count_rows.hpp"
 #include "storage/records/derived_indexes.hpp"
-#include "storage/records/engine.hpp"
+#include "storage/records/engine/engine.hpp"
+#include "storage/records/engine/usage_recount.hpp"
+#include "storage/records/format/layout.hpp"
+#include "storage/records/format/transaction_codec.hpp"
 #include "storage/records/group_tables.hpp"
-#include "storage/records/layout.hpp"
-#include "storage/records/transaction_codec.hpp"
-#include "storage/records/usage.hpp"
-#include "storage/records/usage_recount.hpp"
+#include "storage/records/groups/count_rows.hpp"
+#include "storage/records/groups/usage.hpp"
 #include "storage/support/crash_point.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 

@@ -1,6 +1,6 @@
 #pragma once
 // A record store that commits as the committer does, and contents that can be grouped.
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "storage/records/store.hpp"
 #include "tests/support/temp_dir.hpp"
 

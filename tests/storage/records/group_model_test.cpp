@@ -1,7 +1,7 @@
 // Applies the same random changes to a store with groups and to one without. No reader may see a difference.
-#include "storage/records/group_expansion.hpp"
 #include "storage/records/group_tables.hpp"
-#include "storage/records/transaction_batch.hpp"
+#include "storage/records/groups/group_expansion.hpp"
+#include "storage/records/groups/transaction_batch.hpp"
 #include "tests/storage/records/group_fixture.hpp"
 
 #include <gtest/gtest.h>

@@ -7,7 +7,7 @@ import sys
 ROOT = pathlib.Path(__file__).resolve().parents[3]
 SPECIALIZATION = re.compile(r"^struct (?:\w+::)*table_of<(?:weir::)?([\w:]+)>", re.M)
 
-headers = sorted([*ROOT.glob("actors/**/*.hpp"), *ROOT.glob("storage/records/*.hpp")])
+headers = sorted([*ROOT.glob("actors/**/*.hpp"), *ROOT.glob("storage/records/**/*.hpp")])
 tables = {header: records for header in headers if (records := SPECIALIZATION.findall(header.read_text()))}
 text = "".join(f'#include "{header.relative_to(ROOT)}"\n' for header in tables)
 text += "#define WEIR_EACH_FURTHER_RECORD(X)" + "".join(f" X({name})" for names in tables.values() for name in names) + "\n"

@@ -1,5 +1,5 @@
 // What a damaged store makes again.
-#include "storage/records/mend.hpp"
+#include "storage/records/repair/mend.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 
 #include <fstream>

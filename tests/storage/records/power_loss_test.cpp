@@ -1,6 +1,6 @@
 // What a power cut leaves of the journal, cut at every step; and the journal of
 // a store of which nothing else is left.
-#include "storage/records/journal.hpp"
+#include "storage/records/journal/journal.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 #include "tests/support/faulty_file_system.hpp"
 

@@ -1,4 +1,4 @@
-#include "storage/records/recent.hpp"
+#include "storage/records/engine/recent.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 
 #include <map>

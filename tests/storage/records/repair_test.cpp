@@ -1,7 +1,7 @@
 // Repair and salvage of a damaged journal, and what they report.
-#include "storage/records/journal_damage.hpp"
-#include "storage/records/repair.hpp"
-#include "storage/records/sync_mark.hpp"
+#include "storage/records/journal/journal_damage.hpp"
+#include "storage/records/journal/sync_mark.hpp"
+#include "storage/records/repair/repair.hpp"
 #include "storage/records/transaction_builder.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 

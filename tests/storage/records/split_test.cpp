@@ -1,7 +1,7 @@
 // A store of the first format, which had journal and local tables in one
 // database with the records.
-#include "storage/records/engine.hpp"
-#include "storage/records/layout.hpp"
+#include "storage/records/engine/engine.hpp"
+#include "storage/records/format/layout.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 
 namespace weir::records {

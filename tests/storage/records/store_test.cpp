@@ -1,6 +1,6 @@
 #include "storage/records/store.hpp"
 
-#include "storage/records/engine.hpp"
+#include "storage/records/engine/engine.hpp"
 #include "tests/storage/records/store_fixture.hpp"
 
 #include <fstream>

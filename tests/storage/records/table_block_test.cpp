@@ -1,4 +1,4 @@
-#include "storage/records/table_files.hpp"
+#include "storage/records/leveldb/table_files.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <filesystem>

@@ -1,8 +1,8 @@
 #include "storage/records/transaction_builder.hpp"
 
 #include "storage/records/content_order.hpp"
-#include "storage/records/engine.hpp"
-#include "storage/records/layout.hpp"
+#include "storage/records/engine/engine.hpp"
+#include "storage/records/format/layout.hpp"
 #include "storage/records/store.hpp"
 #include "tests/storage/records/samples.hpp"
 #include "tests/support/temp_dir.hpp"

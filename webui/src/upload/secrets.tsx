@@ -5,7 +5,7 @@ import type { Parcel } from './walk'
 
 export const dealsArePublic = 'Deals are public: anyone can fetch the data from a provider, unless the node encrypts it.'
 
-// The patterns of node/cli/commands/path_filter.cpp.
+// The patterns of node/cli/support/path_filter.cpp.
 const secretName = /^(\.(git|env(\..*)?|ssh|gnupg|aws|netrc)|id_(rsa|dsa|ecdsa|ed25519)|.*\.(pem|key|p12|pfx|kdbx))$/
 const maxNamed = 10
 

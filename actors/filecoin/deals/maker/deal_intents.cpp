@@ -3,7 +3,7 @@
 #include "actors/model/deals/deal_events.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/store/holdings/quota.hpp"
-#include "storage/records/belongings.hpp"
+#include "storage/records/groups/belongings.hpp"
 
 namespace weir {
 

@@ -11,7 +11,7 @@
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/filecoin/provider_filter.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 
 namespace weir {
 

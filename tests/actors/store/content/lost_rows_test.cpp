@@ -2,7 +2,7 @@
 // nothing that its records speak of may go with them.
 #include "actors/store/holdings/holdings.hpp"
 #include "actors/store/holdings/pin_copy.hpp"
-#include "storage/records/local_mark.hpp"
+#include "storage/records/leveldb/local_mark.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 #include <fstream>

@@ -6,7 +6,7 @@
 #include "actors/model/verdict/risk_survey.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "storage/hash/digest.hpp"
-#include "storage/records/content_groups.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "tests/support/counting_reader.hpp"
 #include "tests/support/temp_dir.hpp"
 

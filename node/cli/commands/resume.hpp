@@ -1,9 +1,0 @@
-#pragma once
-#include "node/cli/commands/api_command.hpp"
-
-namespace weir::cli {
-
-/// Resumes a paused node, and says what the rules of its collections will remove.
-command resume_command();
-
-} // namespace weir::cli

@@ -1,8 +1,0 @@
-#pragma once
-#include "node/cli/commands/shared.hpp"
-
-namespace weir::cli {
-
-std::vector<command> routing_commands();
-
-} // namespace weir::cli
