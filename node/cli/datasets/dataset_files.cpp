@@ -44,6 +44,14 @@ public:
     return node_.download(route_ + "/data/" + coded(path, true) + query_text(range), sink);
   }
 
+  result<std::vector<file_part>> parts_of(const std::string& path) override {
+    WEIR_TRY(const auto entry, node_.get(route_ + "/entry" + query_text({{"path", path}})));
+    std::vector<file_part> parts;
+    for (const auto& source : entry["sources"].items)
+      parts.push_back({source["length"].u64().value_or(0), source["node"].text});
+    return parts;
+  }
+
   std::string version() override {
     const auto index = node_.get(route_).value_or({})["index"].text;
     return index.empty() ? index : route_ + " " + index; // the route may name an earlier index

@@ -1,6 +1,7 @@
 #pragma once
 // Where the command line reads the files of a data set from. Everything that is returned has been verified.
 #include "node/cli/context.hpp"
+#include "node/cli/trees/stored_tree.hpp"
 #include "storage/unixfs/data.hpp"
 
 #include <filesystem>
@@ -31,6 +32,8 @@ public:
   virtual status list(const std::string& folder, bool recursive, const visitor& visit) = 0;
   /// The range is inside the file.
   virtual status read(const std::string& path, std::uint64_t offset, std::uint64_t length, const byte_sink& sink) = 0;
+  /// As `stored_tree::parts_of`.
+  virtual result<std::vector<file_part>> parts_of(const std::string& /* path */) { return std::vector<file_part>{}; }
   /// Names the index that the files are read from. Empty if it is not known.
   virtual std::string version() { return {}; }
   /// The data set's id, if a node reads the files and may choose their source.

@@ -38,6 +38,10 @@ public:
     return own_reader().read(file.source, offset, length, sink);
   }
 
+  result<std::vector<file_part>> parts_of(const tree_entry& file) override {
+    return own_reader().parts_of(file.source);
+  }
+
   std::string version_of(const tree_entry& file) override {
     const auto index = own_reader().version();
     return index.empty() ? index : index + "/" + file.source;

@@ -22,6 +22,14 @@ public:
     return visited;
   }
 
+  result<std::vector<file_part>> parts_of(const std::string& path) override {
+    WEIR_TRY(const auto sources, sources_of(path));
+    std::vector<file_part> parts;
+    for (const auto& source : sources)
+      parts.push_back({source.length, source.node.text()});
+    return parts;
+  }
+
   /// The parts of a file, or the CARs of a folder.
   result<std::vector<datasets::index_source>> sources_of(const std::string& path) {
     WEIR_TRY(const auto entry, index().find(path));

@@ -5,7 +5,7 @@ import pathlib
 import random
 import subprocess
 
-from support.datasets.node import snapshot
+from support.datasets.node import running, snapshot
 from support.harness import check, devnet_node, run_tests, weir, write_tree
 from support.node.faults import refused, run_weir
 
@@ -65,5 +65,29 @@ def continue_trusts_no_file_that_a_power_cut_has_damaged(folder: pathlib.Path) -
         check(snapshot(out) == snapshot(source), "the files differ after --force")
 
 
+def continue_compares_the_bytes_of_every_source(folder: pathlib.Path) -> None:
+    with running(folder) as node:
+        source = node.sources / "s"
+        write_tree(source, {"small": b"right", "split": random.Random(1).randbytes(400_000)})
+        node.prepare("s")
+        node.weir("prep", "start", "--name", "timed", "--path", source, "--preserve-mtime", "--watch")
+        node.weir("sync", source, "files")
+        node.weir("add", source, "--name", "content", "--preserve-mtime")
+        for name in ("s", "timed", "files", "content"):
+            out = folder / name
+            node.weir("get", name, "-o", out)
+            for path in out.iterdir():
+                before = path.stat()
+                path.write_bytes(path.read_bytes()[:-1] + b"?")
+                os.utime(path, ns=(before.st_atime_ns, before.st_mtime_ns))
+            refused(node.api, "2 paths", "get", name, "-o", out, "--continue", words=["small: ", "split: "])
+            node.weir("get", name, "-o", out, "--continue", "--force")
+            check(snapshot(out) == snapshot(source), f"{name} has kept other bytes")
+        # No provider has the data set, so this passes only if nothing is downloaded.
+        done = node.weir("retrieve", "s/split", "-o", folder / "s/split", "--continue", "--provider", "f01000")[0]
+        check(done["skipped"] == 1, done)
+
+
 if __name__ == "__main__":
-    run_tests([each_command_syncs_once_and_fails_if_that_fails, continue_trusts_no_file_that_a_power_cut_has_damaged])
+    run_tests([each_command_syncs_once_and_fails_if_that_fails, continue_trusts_no_file_that_a_power_cut_has_damaged,
+               continue_compares_the_bytes_of_every_source])

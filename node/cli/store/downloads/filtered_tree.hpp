@@ -21,6 +21,7 @@ public:
               const byte_sink& sink) override {
     return whole_.read(node, file, offset, length, sink);
   }
+  result<std::vector<file_part>> parts_of(const tree_entry& file) override { return whole_.parts_of(file); }
   std::string version_of(const tree_entry& file) override { return whole_.version_of(file); }
   status check_reachable(client& node) override { return whole_.check_reachable(node); }
   std::string batch_dataset() const override { return whole_.batch_dataset(); }

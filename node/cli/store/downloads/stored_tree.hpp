@@ -27,6 +27,12 @@ struct tree_entry {
   std::string local_path{};            ///< below the output folder, once a download has chosen it
 };
 
+/// A range of a file, with the CID that an upload of these bytes gets by default.
+struct file_part {
+  std::uint64_t length = 0;
+  std::string cid;
+};
+
 /// Passes bytes to a sink.
 using byte_feed = std::function<status(const byte_sink&)>;
 
@@ -43,6 +49,8 @@ public:
   /// The range is inside the file. The sink may get the bytes after the range too.
   virtual status read(client& node, const tree_entry& file, std::uint64_t offset, std::uint64_t length,
                       const byte_sink& sink) = 0;
+  /// The consecutive parts of a file that has no `cid`. Empty if they are not known.
+  virtual result<std::vector<file_part>> parts_of(const tree_entry& /* file */) { return std::vector<file_part>{}; }
   /// A text that changes whenever the file's bytes do. If it is empty, an unfinished download is not kept.
   virtual std::string version_of(const tree_entry& file) { return file.cid; }
   /// Fails if nothing more can be read, because the node is gone.

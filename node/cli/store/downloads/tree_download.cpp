@@ -50,13 +50,6 @@ bool may_be_local(errc code) {
   return code == errc::io || code == errc::not_found || code == errc::disk_full;
 }
 
-/// After a power cut, a file can have its size and time, and holes in place of the bytes that were not on the disk.
-bool has_holes(const fs::path& at, const struct stat& local) {
-  const auto file = open_descriptor(at, O_RDONLY | O_NONBLOCK);
-  const auto hole = file ? ::lseek(file->get(), 0, SEEK_HOLE) : -1;
-  return hole >= 0 && hole < local.st_size;
-}
-
 } // namespace
 
 tree_download::tree_download(context& c, stored_tree& tree, progress& bar, output_sync& disks)
@@ -99,16 +92,12 @@ status tree_download::remove_if_truncated(client& node, const tree_entry& file, 
   return is_truncated ? remove_file(fs::canonical(out, missing)) : status{};
 }
 
-/// An equal size and modification time decide, unless the file has holes. Otherwise the bytes are compared, unless the
-/// entry has no time and no CID either: that would download it.
+/// Only the bytes decide, never the size and time. Their CIDs are compared first, because that downloads nothing.
 result<bool> tree_download::is_present(client& node, const tree_entry& file, const fs::path& out, bool is_named) {
   WEIR_CHECK(remove_if_truncated(node, file, out, is_named));
-  const auto local = regular_file_at(out, is_named);
-  if (!local)
+  if (!regular_file_at(out, is_named) || (force_ && ::faccessat(AT_FDCWD, out.c_str(), R_OK, AT_EACCESS) != 0))
     return false;
-  bool same = file.size == static_cast<std::uint64_t>(local->st_size)
-              && (file.attributes.mtime ? has_recorded_time(file, *local) : file.cid.empty())
-              && !has_holes(out, *local);
+  WEIR_TRY(bool same, reader_.has_same_parts(file, out));
   if (!same) {
     WEIR_TRY(same, reader_.is_same_file(node, file, out, true));
   }

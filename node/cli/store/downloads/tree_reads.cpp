@@ -99,6 +99,18 @@ status read_local_part(steady_file& file, std::uint64_t size, bytes& buffer) {
   return {};
 }
 
+/// Returns the CID of the next `length` bytes, or of the rest if that is shorter.
+result<std::string> hash_local_part(steady_file& file, std::uint64_t length, std::string_view chunker) {
+  const auto end = file.position() + std::min(length, file.size() - file.position());
+  unixfs::cid_hasher hasher{chunker};
+  for (bytes data; file.position() < end;) {
+    WEIR_CHECK(read_local_part(file, std::min(unixfs::cid_hasher::best_write_size, end - file.position()), data));
+    WEIR_CHECK(hasher.write(data));
+  }
+  WEIR_CHECK(file.unchanged());
+  return hasher.finish();
+}
+
 } // namespace
 
 status request_retries::run(const std::function<status()>& attempt, const std::uint64_t& progress) {
@@ -198,6 +210,23 @@ result<bool> entry_reader::is_same_file(client& node, const tree_entry& file, co
   return compare(node, file, opened, {});
 }
 
+result<bool> entry_reader::has_same_parts(const tree_entry& file, const std::filesystem::path& local) {
+  WEIR_TRY(auto opened, steady_file::open(local.string()));
+  if (file.size != opened.size())
+    return false;
+  std::vector<file_part> parts;
+  WEIR_CHECK(retries_.run([&]() -> status {
+    WEIR_TRY(parts, tree_.parts_of(file));
+    return {};
+  }));
+  for (const auto& part : parts) {
+    WEIR_TRY(const auto local_cid, hash_local_part(opened, part.length, file.chunker));
+    if (local_cid != part.cid)
+      return false;
+  }
+  return !parts.empty() && opened.position() == opened.size();
+}
+
 result<bool> entry_reader::starts_with_file(client& node, const tree_entry& file, const std::filesystem::path& local) {
   WEIR_TRY(auto opened, steady_file::open(local.string()));
   return compare(node, file, opened, {.max_length = opened.size()});
@@ -230,13 +259,7 @@ bool is_safe_path(std::string_view path) {
 
 result<std::string> cid_of_local_file(const std::filesystem::path& path, std::string_view chunker) {
   WEIR_TRY(auto file, steady_file::open(path.string()));
-  unixfs::cid_hasher hasher{chunker};
-  for (bytes data; file.position() < file.size();) {
-    WEIR_CHECK(read_local_part(file, unixfs::cid_hasher::best_write_size, data));
-    WEIR_CHECK(hasher.write(data));
-  }
-  WEIR_CHECK(file.unchanged());
-  return hasher.finish();
+  return hash_local_part(file, file.size(), chunker);
 }
 
 } // namespace weir::cli

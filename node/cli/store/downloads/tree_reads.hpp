@@ -38,6 +38,8 @@ public:
   result<std::string> link_target(client& node, const tree_entry& link);
   /// Whether a local file has the entry's bytes. With `trust_cid`, an equal CID decides and nothing is downloaded.
   result<bool> is_same_file(client& node, const tree_entry& file, const std::filesystem::path& local, bool trust_cid);
+  /// Whether a local file has the CIDs of the entry's parts. False proves nothing, because they may be unknown.
+  result<bool> has_same_parts(const tree_entry& file, const std::filesystem::path& local);
   /// Whether the entry begins with the bytes of a shorter local file. It downloads that many.
   result<bool> starts_with_file(client& node, const tree_entry& file, const std::filesystem::path& local);
 
