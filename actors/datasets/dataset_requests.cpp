@@ -91,7 +91,8 @@ void new_dataset_request::describe(schema::builder& f) {
   f("skipUnreadable", wanted.skip_unreadable, "Leave out paths that cannot be read, instead of stopping.");
   f("public", wanted.is_public, "Announce the data set, and let anyone download its files and their names.");
   f("noStore", no_store, "Keep no CARs. Generate each again from the source when it is needed.");
-  f("preserveMode", options.preserve_mode, "Keep the permissions of files and folders in the index.");
+  f("preserveMode", preserve_mode, "Keep the permissions of files and folders in the index. The default is true.")
+      .omit_empty();
   f("preserveMtime", options.preserve_mtime, "Keep their modification times in the index.");
   f("pieceSize", options.piece_size, "Pad smaller pieces to this size, a power of two up to the deal size.")
       .in(schema::unit::bytes);

@@ -38,6 +38,7 @@ struct new_dataset_request {
   dataset wanted;
   bool no_store = false;
   dataset_options options;
+  std::optional<bool> preserve_mode; ///< replaces that of `options`; the default is true
   void describe(schema::builder& f);
 };
 

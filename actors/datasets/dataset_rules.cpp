@@ -113,6 +113,7 @@ task<dataset> dataset_rules::create(const request_context& c, const new_dataset_
     wanted.owner = c.who.owner;
   auto options = q.options;
   options.dataset = wanted.id;
+  options.preserve_mode = q.preserve_mode.value_or(true);
   WEIR_CO_TRY(const auto storage, resolve_storage(*newest(), env().archive.get(), wanted.owner, options.storage));
   WEIR_CO_TRY(const auto sizes, deal_sizes_for(*newest(), storage));
   wanted.deal_size = choose_deal_size(sizes, wanted, options.piece_size);
@@ -189,8 +190,6 @@ task<dataset> dataset_rules::move_source(const request_context& c, const move_da
       return t;
     if (set.state == dataset_state::active)
       return fail(errc::precondition, "The preparation is still running. Wait for it, or pause it first.", set.name);
-    WEIR_TRY(const auto options, options_of(state, id));
-    WEIR_CHECK(check_options(set, options));
     const auto move_excludes = [&](dataset_options& o) {
       for (auto& pattern : o.exclude)
         pattern = moved_pattern(pattern, before.value.path, path);

@@ -40,12 +40,14 @@ def no_committed_ordinal_has_changed(_folder):
 
 def generation_only_appends_ordinals(folder):
     earlier = ("UsersApi @0x8000000000000001\nUsersApi retired 0 method\nUsersApi create 1 method\n"
-               "Person @0x8000000000000002\nPerson gone 0 Text\nUsersApi.create.result type 0 Person\n")
+               "Person @0x8000000000000002\nPerson gone 0 Text\nUsersApi.create.result type 0 Person\n"
+               "DatasetsCreateRequest @0x8000000000000003\nDatasetsCreateRequest preserveMode 0 Bool\n")
     generate(folder, earlier)
     schema = (folder / SCHEMA).read_text()
     check((folder / ORDINALS).read_text().startswith(earlier), "the earlier lines changed")
     for kept in ("interface UsersApi @0x8000000000000001 {\n  retired @0 ();\n  # No longer used.\n",
-                 "  create @1 (request :UsersCreateRequest) -> Person;", "  gone @0 :Text; # No longer used.\n  name @1 :Text;"):
+                 "  create @1 (request :UsersCreateRequest) -> Person;", "  gone @0 :Text; # No longer used.\n  name @1 :Text;",
+                 "  preserveMode @0 :Bool;"):
         check(kept in schema, f"the schema lacks {kept}")
     for wrong, status in (("UsersCreateRequest name 0 Bool\n", CONFLICT), ("UsersApi create 1 method\n", MALFORMED),
                           ("UsersApi create 0 method\nUsersApi create 1 method\n", MALFORMED)):

@@ -2,7 +2,6 @@
 
 #include "actors/model/datasets/collected_changes.hpp"
 #include "storage/datasets/chunk_size.hpp"
-#include "storage/datasets/remote_source.hpp"
 #include "storage/pieces/piece_tree.hpp"
 
 #include <algorithm>
@@ -74,8 +73,6 @@ status check_options(const dataset& wanted, const dataset_options& options) {
   if (options.piece_size != 0 && (!valid_piece_size(options.piece_size) || options.piece_size > wanted.deal_size))
     return fail(errc::invalid_argument, "`pieceSize` must be a power of two and must not exceed `dealSize`.",
                 std::to_string(options.piece_size), std::to_string(wanted.deal_size));
-  if (options.preserve_mode && is_remote_source(wanted.path))
-    return fail(errc::invalid_argument, "S3 objects have no permissions to preserve. Leave out `preserveMode`.");
   return {};
 }
 

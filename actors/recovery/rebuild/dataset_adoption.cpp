@@ -257,7 +257,18 @@ private:
     if (auto listed = write_path_list(reader, lists_ / set->id, *set, all);
         !listed && listed.error().code != errc::not_found)
       return listed;
-    return add_index(*std::move(set), *index.last);
+    WEIR_TRY(const bool with_modes, has_modes(reader, top));
+    return add_index(*std::move(set), *index.last, with_modes);
+  }
+
+  /// The first entry that is not a link decides.
+  static result<bool> has_modes(datasets::index_reader& index, const datasets::index_entry& top) {
+    bool found = false;
+    WEIR_CHECK(index.list(top, {}, false, [&found](const datasets::index_entry& entry) {
+      found = entry.attributes.mode.has_value();
+      return entry.kind == datasets::entry_kind::symlink;
+    }));
+    return found;
   }
 
   /// Keeps a content that a provider has after all.
@@ -382,7 +393,7 @@ private:
     return add_content(set, made, car.piece, false);
   }
 
-  status add_index(dataset set, const index_car& last) {
+  status add_index(dataset set, const index_car& last, bool with_modes) {
     const auto& used = blocks_.used();
     set.index = last.root;
     set.index_content = datasets::content_id_for(set.id, set.index);
@@ -396,6 +407,7 @@ private:
     WEIR_CHECK(add_content(set, made, last.piece->id, true));
     WEIR_TRY(auto options, datasets::options_of(staged_.state(), set.id));
     options.encryption = last.piece->kind == piece_kind::encrypted ? encryption_choice::on : encryption_choice::off;
+    options.preserve_mode |= with_modes;
     WEIR_CHECK(staged_.put(options));
     set.generations = set.generated;
     set.scanned = true;

@@ -178,6 +178,10 @@ private:
       struct_name = file_.scopes().contains(first) ? first : struct_name;
     }
     auto type = wire_type(of, struct_name);
+    // A switch that has become optional keeps its type on the wire, where false then stands for the node's default.
+    if (const auto* known = file_.find(scope, name);
+        known != nullptr && known->type == "Bool" && type == "OptionalBool")
+      type = known->type;
     if (initial != nullptr && is_scalar(of) && of.get(initial) != 0)
       type += "="
               + (type == "Bool" ? "true"

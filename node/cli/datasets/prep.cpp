@@ -293,13 +293,17 @@ std::vector<command> preparation_commands() {
   const option new_excludes{
       "exclude", "PATTERN", "leave out the paths that match, instead of the saved patterns; '' saves none",
       true,      {},        not_sent};
+  const option preserve_mode{
+      "preserve-mode", "true|false",      "keep the permissions of files and folders in the index (default: true)",
+      false,           {"true", "false"}, "preserveMode"};
   const std::vector<column> entry_columns{{"TYPE", "{type}"}, {"SIZE", "{size:size}"}, {"PATH", "{path}"}};
   return with_configuration(
       "deal_preparation_service",
       {
           api_command("prep start", "datasets.create", "--name survey --path /data/survey",
                       prep::then_watch("Accepted. dataset-id: {id}", true),
-                      {encrypt_option, no_encrypt_option, storage_option, exclude_option, ignore_file_option, watch}),
+                      {encrypt_option, no_encrypt_option, storage_option, exclude_option, ignore_file_option,
+                       preserve_mode, watch}),
           api_command("prep status DATASET", "datasets.get", "survey --watch", prep::then_watch(""), {watch}),
           api_command("prep list", "datasets.list", "",
                       as_table({{"ID", "{id}"},

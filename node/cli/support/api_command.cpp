@@ -38,7 +38,7 @@ result<json::value> api_value(const std::string& placeholder, const std::string&
   } else if (placeholder == "HEX" && text == "-") {
     WEIR_TRY(auto message, read_user_file("-", max_signed_bytes));
     w.value(to_hex(as_bytes(message)));
-  } else if (placeholder == "JSON") {
+  } else if (placeholder == "JSON" || placeholder == "true|false") {
     w.raw(text);
   } else if (placeholder == "ID,…") {
     auto ids = split_provider_list(text);

@@ -144,6 +144,7 @@ def changed_nights_come_back(folder: pathlib.Path, *options: str) -> None:
         found, = s.api.everything("/api/v1/datasets")
         s.check_files(found["name"])
         check(found["verdict"] != "lost", found)
+        check(s.api.get(f"/api/v1/datasets/{found['id']}")["preserveMode"], "rescans would drop the modes")
         if options:
             again = weir(s.api, "prep", "rescan", "survey", "--watch")[0]
             same(again["generations"], found["generations"])

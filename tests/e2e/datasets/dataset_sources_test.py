@@ -56,6 +56,24 @@ def attributes_and_names_come_back_through_the_node_and_from_the_cars(folder: pa
         check({car["pieceSize"] for car in node.weir("prep", "cars", "sized") + sized["indexCars"]} == {2 << 20}, sized)
 
 
+def modes_are_kept_unless_they_are_turned_off(folder: pathlib.Path) -> None:
+    with running(folder) as node:
+        source = node.sources / "s"
+        write_tree(source, {"keys/id": b"secret"})
+        (source / "keys").chmod(0o700)
+        (source / "keys/id").chmod(0o600)
+        node.prepare("s")
+        node.weir("prep", "start", "--name", "bare", "--path", source, "--preserve-mode=false", "--watch")
+        write_tree(source, {"keys/later": b"other secret"})
+        (source / "keys/later").chmod(0o400)
+        for name, modes in (("s", [0o700, 0o600, 0o400]), ("bare", [None] * 3)):
+            node.weir("prep", "rescan", name, "--watch")
+            found = node.api.everything(f"/api/v1/datasets/{name}/files", recursive=1)
+            check([entry.get("mode") for entry in found] == modes, found)
+        node.weir("get", "s", "-o", folder / "out")
+        check((folder / "out/keys/id").stat().st_mode & 0o777 == 0o600, "the key has another mode")
+
+
 def a_private_data_set_is_read_from_several_providers(folder: pathlib.Path) -> None:
     """The first version is with a Curio provider and what the rescan adds with a Boost provider."""
     with standalone_devnet(folder) as chain:
@@ -126,5 +144,6 @@ def long_listener_names_are_set_apart_from_their_addresses(folder: pathlib.Path)
 
 if __name__ == "__main__":
     run_tests([attributes_and_names_come_back_through_the_node_and_from_the_cars,
+               modes_are_kept_unless_they_are_turned_off,
                a_private_data_set_is_read_from_several_providers, s3_redirects_throttles_and_expires_tokens,
                long_listener_names_are_set_apart_from_their_addresses])
