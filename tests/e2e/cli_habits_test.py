@@ -127,8 +127,8 @@ def add_excludes_warns_and_takes_profiles(folder):
                          "tls/server.key": b"key"})
     with devnet_node(folder) as (_, api, _):
         out, err = run(api, "add", "-r", project)
-        check(all(text in err for text in ("may hold secrets", ".env", ".git", "tls/server.key", "differs from that of `weir cid`")), err)
-        check(out.split()[0] == weir(None, "cid", "--hidden", project)[0]["cid"], "hidden files are not included")
+        check(all(text in err for text in ("may hold secrets", ".env", ".git", "tls/server.key", "Hidden files are included")), err)
+        check(out.split()[0] == weir(None, "cid", project)[0]["cid"], "hidden files are not included")
         out, err = run(api, "add", "-rq", project, "--exclude", ".*", "--exclude", "*.key")
         check(len(out.split()) == 1 and not err, f"-q prints more than the CID: {out}{err}")
 

@@ -329,10 +329,14 @@ def what_a_car_leaves_out_is_said(folder):
     (source / ".git").mkdir(parents=True)
     for name in ("seen", ".hidden", ".git/config"):
         (source / name).write_text(name)
-    code, _, said = tool("car", "create", source, "-o", folder / "out.car", "--force")
-    check(code == 0 and "2 hidden files are left out" in said and "--hidden" in said, said)
-    code, _, said = tool("car", "create", source, "-o", folder / "out.car", "--force", "--hidden")
-    check(code == 0 and "left out" not in said, said)
+    profile = "--profile=unixfs-v1-2025"
+    for way in (["car", "create", "-o", folder / "out.car", "--force"], ["cid"]):
+        roots = []
+        for options in ([], [profile, "--hidden"], [profile], ["--hidden=false"]):
+            code, out, said = tool(*way, *options, source)
+            check(code == 0 and ("2 hidden files are left out. Pass --hidden" in said) == (len(roots) >= 2), f"{way} {options}: {said}")
+            roots.append(out)
+        check(roots[0] == roots[1] != roots[2] == roots[3], roots)
 
 
 def a_folder_for_aggregates_is_made(folder):

@@ -89,8 +89,7 @@ private:
     WEIR_CHECK(walk_tree(path, count, on_flaw, skip, std::bind_front(&path_filter::add_data_folder, &filter)));
     filter.report(c_);
     if (hidden.count > 0 && !c_.given().has("quiet"))
-      c_.note("Hidden files are included (" + hidden.text()
-              + "), so the CID differs from that of `weir cid` without --hidden. --exclude '.*' leaves them out.");
+      c_.note("Hidden files are included (" + hidden.text() + "). --exclude '.*' leaves them out.");
     if (flawed < 2)
       return flawed == 0 ? status{} : status{flaws[0]};
     return fail(flaws[0].code,

@@ -81,7 +81,11 @@ std::vector<option> import_option_table() {
       {"inline", "", "inline small blocks into their CIDs"},
       {"inline-limit", "BYTES", "largest block to inline, in bytes (default: 32)"},
       {"trickle", "", "use the trickle layout"},
-      {"hidden", "", "include names that begin with a dot"},
+      {"hidden",
+       "true|false",
+       "include names that begin with a dot (default: true, unless --profile is given)",
+       false,
+       {"true", "false"}},
       {"preserve-mode", "", "keep permissions"},
       {"preserve-mtime", "", "keep modification times"},
   };
@@ -108,7 +112,7 @@ result<tree_import_options> import_options_of(const parsed& given) {
   WEIR_CHECK(take_inline(given, out.how));
   if (given.has("trickle"))
     out.how.layout = unixfs::dag_layout::trickle;
-  out.hidden = given.has("hidden");
+  out.hidden = given.has("hidden") ? given.get("hidden") == "true" : !given.has("profile");
   WEIR_CHECK(take_attributes(given, out));
   if (auto good = unixfs::check(out.how); !good)
     return fail(errc::usage, good.error().message, good.error().value, good.error().limit);

@@ -16,7 +16,7 @@ std::vector<option> import_option_table();
 /// As `ipfs add` reads them, over a profile (unixfs-v1-2025 unless --profile
 /// names another): --cid-version decides about raw leaves unless --raw-leaves
 /// does, another hash than SHA-256 means version 1, and mode and time mean
-/// leaves that are not raw. errc::usage.
+/// leaves that are not raw. Only a named profile leaves out hidden files by default. errc::usage.
 result<tree_import_options> import_options_of(const parsed& given);
 
 /// Says that the path is a link which is followed, and how many hidden files are left out, which `weir add` would take.
