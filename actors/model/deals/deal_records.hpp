@@ -16,20 +16,6 @@ result<std::vector<deal>> deals_of_piece(const records::reader& state, const cid
 /// The contents of the piece to which it promises deals of their own.
 result<std::vector<content>> contents_on_own_terms(const records::reader& state, const piece& p);
 
-/// The selection, the intents and the piece's problem (or that there is none), in one; nothing when the piece is not
-/// wanted any more, or in fewer copies than was planned.
-result<transaction_builder> intend_deals(const records::reader& state, const piece& planned, const selection& chosen,
-                                         const std::vector<deal>& intents, const problem& why);
-
-/// The same for a content with terms of its own; nothing when they are of another round by now.
-result<transaction_builder> intend_deals(const records::reader& state, const content_id& own, const std::string& round,
-                                         const selection& chosen, const std::vector<deal>& intents, const error& why);
-/// What keeps such a content from its deals, in the round that its terms are in.
-result<transaction_builder> show_content_problem(const records::reader& state, const content_id& own, const error& why);
-
-/// Shows (or takes away) what keeps a piece from its deals.
-result<transaction_builder> show_piece_problem(const records::reader& state, const cid& piece, const problem& why);
-
 struct deal_moment {
   epoch now;
   unix_ms time;

@@ -3,6 +3,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_events.hpp"
 #include "actors/model/deals/judge.hpp"
+#include "messages/types/varint.hpp"
 
 #include <algorithm>
 
@@ -87,6 +88,14 @@ result<transaction_builder> adopt_chain_deal(const records::reader& state, const
   t.create(made);
   WEIR_CHECK(say_deal(state, t, event_kind::deal_published, made));
   return t;
+}
+
+/// The row has no second epoch, so nothing counts as read for a deal that has no id yet.
+status read_events_after(records::record_store& store, epoch from) {
+  std::string value;
+  put_varint(value, static_cast<std::uint64_t>(from.value + 1));
+  const records::local_mutation row{event_cursor_table, event_cursor_key, std::move(value)};
+  return store.local_write({&row, 1}, records::durability::synced);
 }
 
 } // namespace weir

@@ -19,6 +19,10 @@ deal record_of_chain_deal(const chain_deal& theirs, const address& client, const
 result<transaction_builder> adopt_chain_deal(const records::reader& state, const chain_deal& theirs,
                                              const address& client, const deal_uuid& id, deal_moment at);
 
+/// The local row that says how far the deal tracker has read the market's events.
+inline constexpr const char* event_cursor_table = "deal-tracker";
+inline constexpr const char* event_cursor_key = "event-cursor";
+
 /// Makes the deal tracker of a store on which none has run read the market's events after `from`.
 status read_events_after(records::record_store& store, epoch from);
 

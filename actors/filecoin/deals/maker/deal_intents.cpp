@@ -1,7 +1,7 @@
-// Deals that are about to be made: the transactions of a plan, and what keeps one from being made.
+#include "actors/filecoin/deals/maker/deal_intents.hpp"
+
 #include "actors/datasets/replication/provider_limits.hpp"
 #include "actors/model/deals/deal_events.hpp"
-#include "actors/model/deals/deal_records.hpp"
 #include "actors/store/holdings/quota.hpp"
 #include "storage/records/groups/belongings.hpp"
 

@@ -1,5 +1,6 @@
 #include "actors/filecoin/deals/maker/deal_maker.hpp"
 
+#include "actors/filecoin/deals/maker/deal_intents.hpp"
 #include "actors/filecoin/deals/maker/market_planner.hpp"
 #include "actors/filecoin/deals/maker/warm_planner.hpp"
 #include "actors/model/cluster/consensus_records.hpp"

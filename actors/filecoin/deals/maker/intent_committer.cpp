@@ -1,5 +1,6 @@
 #include "actors/filecoin/deals/maker/intent_committer.hpp"
 
+#include "actors/filecoin/deals/maker/deal_intents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/replicas/transfer_claims.hpp"
 #include "actors/model/transfers/requests.hpp"

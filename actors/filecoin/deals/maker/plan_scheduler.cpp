@@ -1,5 +1,6 @@
 #include "actors/filecoin/deals/maker/plan_scheduler.hpp"
 
+#include "actors/filecoin/deals/maker/deal_intents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/support/subscription.hpp"

@@ -11,14 +11,12 @@ namespace {
 constexpr std::chrono::minutes events_timeout{30}; ///< a node without events is asked for each message
 constexpr std::size_t max_filtered_clients = 64;   ///< with more, the events of the whole market are requested
 constexpr epoch_delta noticeable_gap = 20;
-constexpr const char* cursor_table = "deal-tracker";
-constexpr const char* cursor_key = "event-cursor";
 constexpr const char* gapless_cursor_key = "events-read"; ///< from versions that did not record what they skipped
 
 /// The epochs of a row, each stored plus `offset`. Empty if there is no such row.
 std::vector<epoch> read_epochs(const domain& d, const char* key, std::int64_t offset) {
   std::vector<epoch> epochs;
-  auto text = d.records().local_find(cursor_table, key);
+  auto text = d.records().local_find(event_cursor_table, key);
   if (!text || !*text)
     return epochs;
   auto rest = as_bytes(**text);
@@ -29,17 +27,9 @@ std::vector<epoch> read_epochs(const domain& d, const char* key, std::int64_t of
 
 } // namespace
 
-/// The row has no second epoch, so nothing counts as read for a deal that has no id yet.
-status read_events_after(records::record_store& store, epoch from) {
-  std::string value;
-  put_varint(value, static_cast<std::uint64_t>(from.value + 1));
-  const records::local_mutation row{cursor_table, cursor_key, std::move(value)};
-  return store.local_write({&row, 1}, records::durability::synced);
-}
-
 /// Goes on where the last run ended. For a deal of unknown fate the past is read again: this chain node may have more.
 void deal_tracker::start_cursor() {
-  auto saved = read_epochs(env(), cursor_key, 1);
+  auto saved = read_epochs(env(), event_cursor_key, 1);
   bool complete = saved.size() == 2;
   if (saved.empty())
     saved = read_epochs(env(), gapless_cursor_key, 0);
@@ -65,7 +55,7 @@ void deal_tracker::save_cursor() {
   std::string value;
   for (auto at : {cursor->read_until(), cursor->gap_until()})
     put_varint(value, static_cast<std::uint64_t>(at.value + 1));
-  records::local_mutation row{cursor_table, cursor_key, std::move(value)};
+  records::local_mutation row{event_cursor_table, event_cursor_key, std::move(value)};
   if (auto written = env().records().local_write({&row, 1}, records::durability::lazy); written)
     saved_until = cursor->read_until();
 }
