@@ -7,6 +7,7 @@
 #include "actors/cluster/data/holders.hpp"
 #include "actors/cluster/replication/component_actors.hpp"
 #include "actors/disk/disk_sources.hpp"
+#include "actors/job_runners.hpp"
 #include "actors/jobs/cluster_jobs.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/credentials/credentials.hpp"
@@ -301,8 +302,8 @@ private:
   }
 
   queue::job_services job_services() const {
-    queue::job_services made{actors.keeper, actors.content, actors.object_store, parts.routing.router,
-                             parts.pieces.parent_path()};
+    queue::job_services made{queue::job_runners,  actors.keeper,        actors.content,
+                             actors.object_store, parts.routing.router, parts.pieces.parent_path()};
     if (!clustered() && options.core && parts.free_disk && disk_settings().keep_free != 0)
       made.stretches = std::make_shared<const queue::stretch_parts>(
           queue::stretch_parts{ledger, actors.piece_fetcher, options.pieces, options.buckets.threshold, shelf});

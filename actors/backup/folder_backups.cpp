@@ -113,7 +113,7 @@ result<queue_job> changed_backup(const records::reader& state, queue_job job, co
   s.exclude = q.exclude.value_or(s.exclude);
   WEIR_CHECK(edit_saved_patterns(s.exclude, q.remove_exclude, q.add_exclude));
   s.delete_excluded = q.delete_excluded.value_or(s.delete_excluded);
-  s.links = s.folders = s.deletes = s.exclude_caches = s.one_file_system = s.no_watch = true;
+  s.deletes = s.exclude_caches = s.one_file_system = s.no_watch = true;
   WEIR_CHECK(check_folder_target(state, job));
   return job;
 }

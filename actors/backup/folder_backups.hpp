@@ -34,4 +34,6 @@ struct backup_preview {
 result<backup_preview> preview_backup(const records::reader& state, const put_backup_request& q,
                                       const std::string& member);
 
+void serve_backup_requests(service& jobs);
+
 } // namespace weir::queue

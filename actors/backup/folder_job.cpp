@@ -1,9 +1,12 @@
-// The kind folder: makes a collection follow a folder, with the executor of `weir sync`.
+#include "actors/backup/folder_job.hpp"
+
+#include "actors/backup/folder_watcher.hpp"
 #include "actors/backup/local_sink.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/folder_sync/continued_files.hpp"
 #include "actors/collections/folder_sync/sync_executor.hpp"
 #include "actors/jobs/job_requests.hpp"
+#include "storage/datasets/source_folder.hpp"
 #include "storage/import/saved_patterns.hpp"
 
 namespace weir::queue {
@@ -15,8 +18,6 @@ constexpr std::size_t max_planned_files = 20'000, max_message_notes_bytes = 4096
 result<folder_sync::sync_options> sync_options_of(const queue_job& job) {
   const auto& s = job.settings;
   folder_sync::sync_options options{.plan = {.source = s.source,
-                                             .links = s.links,
-                                             .folders = s.folders,
                                              .deletes = s.deletes,
                                              .allow_empty = s.allow_empty,
                                              .deletes_excluded = s.delete_excluded,
@@ -27,6 +28,14 @@ result<folder_sync::sync_options> sync_options_of(const queue_job& job) {
                                     .max_planned = max_planned_files};
   WEIR_CHECK(add_saved_patterns(options.plan.excluded, s.exclude, s.source));
   return options;
+}
+
+/// An error that names the folder itself says that it is gone, unreadable or empty, as without its disk.
+void finish_folder_run(job_run& run, const result<std::string>& outcome) {
+  const auto& source = run.job.settings.source;
+  run.failure.lacks_source |=
+      !outcome && (outcome.error().value == source || outcome.error().value == datasets::printable_path(source));
+  run.finish(outcome);
 }
 
 class folder_job : folder_sync::sync_observer {
@@ -96,10 +105,18 @@ status run_folder(job_run& run) {
     WEIR_TRY(const auto into, collections::find_by_name(*run.d.look(), made.owner, made.name));
     WEIR_TRY(auto options, sync_options_of(run.job));
     const auto job = std::make_shared<folder_job>(run, into.value_or(made), std::move(options));
-    job->run().then([&run, job](const result<std::string>& outcome) { run.finish(outcome); });
+    job->run().then([&run, job](const result<std::string>& outcome) { finish_folder_run(run, outcome); });
     return {};
   });
   return {};
+}
+
+std::shared_ptr<void> watch_folder(const job_settings& settings, std::function<void()> changed) {
+  if (settings.no_watch)
+    return nullptr;
+  return std::make_shared<folder_watcher>(
+      settings.source, std::move(changed), settings.deletes,
+      folder_sync::folder_limits{settings.exclude_caches, settings.one_file_system});
 }
 
 } // namespace weir::queue

@@ -1,5 +1,6 @@
 #include "actors/jobs/cluster_jobs.hpp"
 
+#include "actors/model/queue/job_kinds.hpp"
 #include "actors/model/replicas/components.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
@@ -64,11 +65,11 @@ std::string member_of(const queue_job& job) {
 }
 
 bool runs_on_every_member(const queue_job& job) {
-  return job.settings.kind == "gc" || job.settings.kind == "check";
+  return find_job_kind(job.settings.kind).placement == job_placement::every_member;
 }
 
 std::string fixed_member_of(const queue_job& job) {
-  return job.settings.kind == "folder" ? member_of(job) : std::string{};
+  return find_job_kind(job.settings.kind).placement == job_placement::one_member ? member_of(job) : std::string{};
 }
 
 result<transaction_builder> apply_member_configuration(const records::reader& state, const std::string& self,

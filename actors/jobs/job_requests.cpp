@@ -5,6 +5,7 @@
 #include "actors/collections/policy_requests.hpp"
 #include "actors/jobs/cluster_jobs.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
+#include "actors/model/queue/job_kinds.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "actors/store/content/stretches.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
@@ -46,7 +47,7 @@ task<job_view> put(const request_context& c, const put_job_request& q) {
   queue_job wanted{owner, q.name, "api", q.settings, c.who.admin && owner == node_owner};
   if (wanted.settings.kind.empty())
     wanted.settings.kind = q.name;
-  const bool has_member = c.env().cluster && wanted.settings.kind == "folder";
+  const bool has_member = c.env().cluster && find_job_kind(wanted.settings.kind).placement == job_placement::one_member;
   if (!q.member.empty() && !has_member)
     return fail(errc::invalid_argument, "Only a folder job in a cluster has the setting `member`.");
   auto build = [&c, &q, wanted, has_member,
@@ -110,8 +111,6 @@ task<nothing> remove(const request_context& c, const remove_job_request& q) {
 
 void describe_folder_settings(schema::builder& f, job_settings& s) {
   f("exclude", s.exclude, "For folder and rescan, the patterns of paths to leave out, as for `weir sync`.");
-  f("links", s.links, "For folder, store symbolic links.");
-  f("folders", s.folders, "For folder, store empty folders and the attributes of folders.");
   f("delete", s.deletes, "For folder and rescan, delete the entries that the source no longer has.");
   f("deleteExcluded", s.delete_excluded, "For folder and rescan, let `delete` also delete what is excluded.");
   f("allowEmpty", s.allow_empty, "For folder and rescan, let `delete` mirror a folder that has no files left.");

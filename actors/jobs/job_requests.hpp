@@ -89,6 +89,5 @@ struct remove_job_request : job_request {
 status check_folder_target(const records::reader& state, const queue_job& job);
 
 void serve_job_requests(service& jobs);
-void serve_backup_requests(service& jobs);
 
 } // namespace weir::queue

@@ -5,10 +5,7 @@
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
 #include "messages/support/log.hpp"
-#include "storage/datasets/source_folder.hpp"
 #include "storage/support/crash_point.hpp"
-
-#include <map>
 
 namespace weir::queue {
 
@@ -26,11 +23,6 @@ void job_run::finish(const result<std::string>& outcome) {
   std::string place; // a backup stays on the member that was the leader
   if (d.cluster && job.settings.kind == "backup")
     place = "Member " + d.look()->get<cluster::member>(d.cluster->self).value_or({}).value.name + ": ";
-  // An error that names the folder itself says that it is gone, unreadable or empty, as without its disk.
-  const auto& source = job.settings.source;
-  failure.lacks_source |=
-      !outcome && job.settings.kind == "folder"
-      && (outcome.error().value == source || outcome.error().value == datasets::printable_path(source));
   if (!outcome && failure.reason == errc::none)
     failure.reason = outcome.error().code;
   auto build = [this, state = outcome ? "done" : "failed", text = place + message](const records::reader& newest) {
@@ -64,12 +56,9 @@ struct run_state {
 status start(job_run& run) {
   if (run.d.cluster && !run.report && runs_on_every_member(run.job))
     return run_on_every_member(run);
-  const std::map<std::string_view, status (*)(job_run&)> kinds{
-      {"gc", run_gc},   {"check", run_check},   {"backup", run_backup}, {"offload", run_offload},
-      {"pin", run_pin}, {"folder", run_folder}, {"rescan", run_rescan}};
-  const auto found = kinds.find(run.job.settings.kind);
-  return found == kinds.end() ? fail(errc::unsupported, "This version does not know the job's kind.")
-                              : found->second(run);
+  const auto runner = run.services.runner_of(run.job.settings.kind);
+  return runner.run == nullptr ? fail(errc::unsupported, "This version does not know the job's kind.")
+                               : runner.run(run);
 }
 
 run_actor::behavior_type behavior(self_of<run_actor, run_state> self, const domain& d, const job_services& services,

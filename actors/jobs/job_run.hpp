@@ -43,13 +43,12 @@ struct job_run {
   void commit(build_transaction build, const std::function<status()>& next);
 };
 
-// These return an error, or call `finish` sooner or later.
+// The kinds of this folder, as `job_runner::run`.
 status run_gc(job_run& run);
 status run_check(job_run& run);
 status run_backup(job_run& run);
 status run_offload(job_run& run);
 status run_pin(job_run& run);
-status run_folder(job_run& run);
 status run_rescan(job_run& run);
 
 /// Starts the last run of the job. Setting `cancelled` and sending an exit message stops it.

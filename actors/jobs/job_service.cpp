@@ -1,10 +1,9 @@
 #include "actors/jobs/job_service.hpp"
 
-#include "actors/jobs/backups.hpp"
 #include "actors/jobs/cluster_jobs.hpp"
-#include "actors/jobs/folder_watcher.hpp"
 #include "actors/jobs/job_requests.hpp"
 #include "actors/jobs/job_run.hpp"
+#include "actors/jobs/node_backups.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/member_copies/cluster_waits.hpp"
 #include "actors/support/prepare.hpp"
@@ -75,13 +74,13 @@ struct tracked_job {
   void stop_watchers() {
     if (events)
       caf::anon_send_exit(std::exchange(events, {}), caf::exit_reason::user_shutdown);
-    folder.reset();
+    source.reset();
     watched = {};
   }
 
   job_settings watched; ///< what the watchers were started for
   caf::actor events;
-  std::unique_ptr<folder_watcher> folder;
+  std::shared_ptr<void> source; ///< the result of `job_runner::watch`
   std::shared_ptr<std::atomic<bool>> triggered = std::make_shared<std::atomic<bool>>(); ///< a trigger is on its way
   caf::actor run;
   std::uint64_t run_number = 0;
@@ -94,7 +93,9 @@ public:
       : service{{.events = {event_kind::queue_changed, event_kind::queue_cancelled}}}, scope_{scope},
         services_{std::move(services)}, declared_{std::move(declared)} {
     serve_job_requests(*this);
-    serve_backup_requests(*this);
+    for (const auto& runner : services_.runners)
+      if (runner.serve != nullptr)
+        runner.serve(*this);
     serve(&job_queue::on_trigger);
   }
 
@@ -263,9 +264,8 @@ private:
     if (!job.settings.on.empty())
       tracked.events =
           caf::actor_cast<caf::actor>(self()->system().spawn(event_watcher, env(), job, trigger(job.settings.on)));
-    if (const auto& s = job.settings; s.kind == "folder" && !s.no_watch)
-      tracked.folder = std::make_unique<folder_watcher>(
-          s.source, trigger("folder"), s.deletes, folder_sync::folder_limits{s.exclude_caches, s.one_file_system});
+    if (const auto runner = services_.runner_of(job.settings.kind); runner.watch != nullptr)
+      tracked.source = runner.watch(job.settings, trigger(job.settings.kind));
   }
 
   task<nothing> on_trigger(const request_context& /* c */, const job_trigger& q) {

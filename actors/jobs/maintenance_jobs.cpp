@@ -1,7 +1,7 @@
 // The kinds gc, check, backup and offload.
 #include "actors/disk/store_report.hpp"
-#include "actors/jobs/backups.hpp"
 #include "actors/jobs/job_run.hpp"
+#include "actors/jobs/node_backups.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"

@@ -22,7 +22,7 @@ struct job_settings {
   // Of a folder job; a rescan job has `deletes` and `allow_empty`. `fields` leaves them out, because the job's record
   // has them at its end.
   std::vector<std::string> exclude{};
-  bool links = false, folders = false, deletes = false, allow_empty = false;
+  bool deletes = false, allow_empty = false;
   bool exclude_caches = false, one_file_system = false;
   bool no_watch = false; ///< changes of the folder start no run
   std::string at{};      ///< of any job: the time of its daily run as HH:MM, in the node's time zone; may be empty
@@ -66,6 +66,9 @@ struct queue_job {
   std::vector<content_id> versions; ///< pin: the contents that it has made, oldest first
   /// folder: until a run succeeds, it may delete most of what another source has stored, as `weir sync --force` does.
   bool forces_deletions = false;
+  /// Only keep their places in the stored record. They are true, because a member of 0.7 drops links and empty folders
+  /// otherwise.
+  bool unused_links = true, unused_folders = true;
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -83,8 +86,8 @@ struct queue_job {
     v("seen", s.seen);
     v("versions", s.versions);
     v("exclude", s.settings.exclude, 2);
-    v("links", s.settings.links, 2);
-    v("folders", s.settings.folders, 2);
+    v("links", s.unused_links, 2);
+    v("folders", s.unused_folders, 2);
     v("delete", s.settings.deletes, 2);
     v("allowEmpty", s.settings.allow_empty, 2);
     v("excludeCaches", s.settings.exclude_caches, 3);

@@ -30,8 +30,6 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
   if (key == "min-size")
     return into(s.min_size, parse_size(value));
   for (const auto& [name, flag] : {std::pair{"repair", &s.repair},
-                                   {"links", &s.links},
-                                   {"folders", &s.folders},
                                    {"delete", &s.deletes},
                                    {"delete-excluded", &s.delete_excluded},
                                    {"allow-empty", &s.allow_empty},
@@ -40,34 +38,18 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
                                    {"no-watch", &s.no_watch}})
     if (key == name)
       return into_switch(*flag, value);
+  if (key == "links" || key == "folders") // always kept; an upgraded node must start with its configuration file
+    return {};
   if (key == "exclude") {
     for (const auto pattern : split_views(value, '\n'))
       if (!pattern.empty())
         s.exclude.emplace_back(pattern);
     return {};
   }
-  constexpr auto keys = std::to_array<std::string_view>({"kind",
-                                                         "every",
-                                                         "on",
-                                                         "retries",
-                                                         "source",
-                                                         "target",
-                                                         "keep",
-                                                         "older-than",
-                                                         "min-size",
-                                                         "repair",
-                                                         "exclude",
-                                                         "links",
-                                                         "folders",
-                                                         "delete",
-                                                         "delete-excluded",
-                                                         "allow-empty",
-                                                         "exclude-caches",
-                                                         "one-file-system",
-                                                         "no-watch",
-                                                         "at",
-                                                         "expect-every",
-                                                         "max-wait"});
+  constexpr auto keys = std::to_array<std::string_view>(
+      {"kind",           "every",           "on",       "retries", "source",       "target",          "keep",
+       "older-than",     "min-size",        "repair",   "exclude", "delete",       "delete-excluded", "allow-empty",
+       "exclude-caches", "one-file-system", "no-watch", "at",      "expect-every", "max-wait"});
   return unknown_name("Unknown setting of a job.", key, keys);
 }
 

@@ -1,5 +1,6 @@
 #!/usr/bin/env python3
 """A domain of actors/ includes only those before it in DOMAINS, so they form no cycle. The same holds for its listed parts.
+Nor does it call upwards through a function that it declares and a higher one defines.
 
 The files directly in actors/ wire the tree and may include all of them. actors/model declares every table of actors/,
 and it defines no actor, sends no message and commits nothing. The folders of tests/actors and tests/e2e are named after domains.
@@ -33,6 +34,7 @@ LAYERS = [(domain, part) for domain, parts in DOMAINS.items() for part in parts]
 INCLUDE = re.compile(r'\s*#\s*include\s*"(actors/[^"]+)"')
 ACTOR_CODE = re.compile(r"\b(caf::\w+|spawn\w*|request_context|WEIR_AWAIT\w*|public service)\b|\btask<|\bcommits\.commit\(")
 TABLE = re.compile(r"\bstruct (records::)?table_of<")
+FUNCTION = re.compile(r"^(?!using |static_assert)(?:[\w:<>,&*]+ )+(\w+)\([^;{]*\)\s*([;{])", re.MULTILINE)  # outside classes
 
 
 def layer_of(name: str) -> tuple[str, str]:
@@ -63,4 +65,10 @@ for name, path in files.items():
             complaints.append(f"{name}:{number} uses `{found[0]}`: actors and their messaging belong above actors/model")
         if not in_model and TABLE.search(code):
             complaints.append(f"{name}:{number} declares a table: move the record to actors/model")
+declared, defined = {}, {}
+for name in sorted(files, key=rank):
+    for function, end in FUNCTION.findall(files[name].read_text()):
+        (declared if end == ";" else defined).setdefault(function, name)
+complaints += [f"{name} declares `{function}`, which {defined[function]} defines in a higher layer: pass it in instead"
+               for function, name in declared.items() if rank(defined.get(function, name)) > rank(name)]
 finish("actor_layers", complaints)

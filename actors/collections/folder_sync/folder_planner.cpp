@@ -197,7 +197,7 @@ status folder_planner::visit_link(const std::string& inside, const struct stat& 
   WEIR_TRY(const auto same, stored_.find(link.path));
   WEIR_TRY(const auto below, stored_.next_path(link.path + "/", {}));
   const bool loses_data = !options_.keeps_versions && !options_.deletes && ((same && !same->is_link) || !below.empty());
-  if (!options_.links || loses_data) {
+  if (loses_data) {
     observer_.note(remark::skipped_link, inside);
     return {};
   }
@@ -211,7 +211,7 @@ status folder_planner::visit_link(const std::string& inside, const struct stat& 
 
 /// A folder with entries gets an entry of its own only to keep its attributes, because S3 clients see that entry.
 status folder_planner::plan_folder(const open_folder& folder) {
-  if (!options_.folders || (folder.inside.empty() && (options_.folder.empty() || !options_.has_attributes)))
+  if (folder.inside.empty() && (options_.folder.empty() || !options_.has_attributes))
     return {};
   auto f = describe(file_kind::folder, folder.inside, folder.about);
   f.is_parent = folder.has_entries || folder.inside.empty();

@@ -50,7 +50,6 @@ struct plan_options {
   ignore_rules excluded{};
   bool has_attributes = true; ///< false for nodes of earlier releases
   bool keeps_versions = false;
-  bool links = true, folders = true; ///< whether these get entries
   bool deletes = false, allow_empty = false;
   bool deletes_excluded = false; ///< `deletes` includes the excluded paths and the caches that are left out
   /// A file that is rewritten during two reads is stored as read, unless that would destroy an undisturbed version.

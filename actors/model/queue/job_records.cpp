@@ -2,8 +2,10 @@
 
 #include "actors/model/contents/wrong_clock.hpp"
 #include "actors/model/queue/daily_time.hpp"
+#include "actors/model/queue/job_kinds.hpp"
 #include "actors/model/queue/job_schedule.hpp"
 #include "messages/support/retry.hpp"
+#include "messages/types/text.hpp"
 #include "storage/import/saved_patterns.hpp"
 #include "storage/records/groups/content_groups.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
@@ -16,7 +18,6 @@ using records::fact;
 
 namespace {
 
-constexpr std::array built_in_kinds{"backup", "check", "gc"};
 constexpr retry_policy run_retries{std::chrono::seconds{1}, std::chrono::days{4}};
 constexpr std::int64_t source_retry_ms = 3'600'000;
 
@@ -25,7 +26,7 @@ queue_job built_in_job(const std::string& kind) {
 }
 
 bool is_built_in(const job_key& key) {
-  return std::get<0>(key) == node_owner && std::ranges::count(built_in_kinds, std::get<1>(key)) > 0;
+  return std::get<0>(key) == node_owner && find_job_kind(std::get<1>(key)).is_built_in;
 }
 
 status write_job(const records::reader& state, const queue_job& job, transaction_builder& t) {
@@ -65,34 +66,34 @@ std::int64_t max_lead_ms(const queue_job& job) {
   return job.trigger == "source" ? source_retry_ms : 0;
 }
 
-status check_kind_settings(const job_settings& s) {
-  const bool has_source = s.kind == "pin" || s.kind == "folder" || s.kind == "rescan";
-  for (const auto& [name, given, allowed] :
-       {std::tuple{"source", !s.source.empty(), has_source},
-        {"target", !s.target.empty(), s.kind == "backup" || s.kind == "folder"},
-        {"keep", s.keep != 0, s.kind == "backup" || s.kind == "pin"},
-        {"olderThan", s.older_than != 0, s.kind == "offload"},
-        {"minSize", s.min_size != 0, s.kind == "offload"},
-        {"repair", s.repair, s.kind == "check"},
-        {"exclude", !s.exclude.empty(), s.kind == "folder" || s.kind == "rescan"},
-        {"links", s.links, s.kind == "folder"},
-        {"folders", s.folders, s.kind == "folder"},
-        {"delete", s.deletes, s.kind == "folder" || s.kind == "rescan"},
-        {"deleteExcluded", s.delete_excluded, s.kind == "folder" || s.kind == "rescan"},
-        {"excludeCaches", s.exclude_caches, s.kind == "folder"},
-        {"oneFileSystem", s.one_file_system, s.kind == "folder"},
-        {"noWatch", s.no_watch, s.kind == "folder"},
-        {"allowEmpty", s.allow_empty, s.kind == "folder" || s.kind == "rescan"},
-        {"maxWait", s.max_wait != job_settings::default_max_wait && s.max_wait != 0, s.kind == "rescan"},
-        {"expectEvery", s.expect_every.is_stated(), has_source && s.kind != "pin"}})
-    if (given && !allowed)
+bool takes_setting(const job_kind& kind, std::string_view name) {
+  return std::ranges::count(split_views(kind.settings, ' '), name) > 0;
+}
+
+status check_kind_settings(const job_kind& kind, const job_settings& s) {
+  for (const auto& [name, given] : {std::pair{"source", !s.source.empty()},
+                                    {"target", !s.target.empty()},
+                                    {"keep", s.keep != 0},
+                                    {"olderThan", s.older_than != 0},
+                                    {"minSize", s.min_size != 0},
+                                    {"repair", s.repair},
+                                    {"exclude", !s.exclude.empty()},
+                                    {"delete", s.deletes},
+                                    {"deleteExcluded", s.delete_excluded},
+                                    {"excludeCaches", s.exclude_caches},
+                                    {"oneFileSystem", s.one_file_system},
+                                    {"noWatch", s.no_watch},
+                                    {"allowEmpty", s.allow_empty},
+                                    {"maxWait", s.max_wait != job_settings::default_max_wait && s.max_wait != 0},
+                                    {"expectEvery", s.expect_every.is_stated()}})
+    if (given && !takes_setting(kind, name))
       return fail(errc::invalid_argument, "A job of the kind " + s.kind + " has no setting `" + name + "`.");
   if (s.max_wait > std::uint64_t{365} * 24 * 3600 || (s.max_wait != 0 && s.max_wait < 3600))
     return fail(errc::invalid_argument, "`maxWait` must be 0, or between 1h and 365d. Give a unit, as in 14d.",
                 std::to_string(s.max_wait));
   if (s.delete_excluded && !s.deletes)
     return fail(errc::invalid_argument, "`deleteExcluded` needs `delete`.");
-  if (has_source && s.source.empty())
+  if (takes_setting(kind, "source") && s.source.empty())
     return fail(errc::invalid_argument, "A job of the kind " + s.kind + " needs `source`.");
   if (s.kind == "folder" && (!s.source.starts_with('/') || s.target.empty()))
     return fail(errc::invalid_argument,
@@ -129,10 +130,11 @@ status check_job(const queue_job& job) {
   if (job.name.empty() || job.name.size() > 64
       || job.name.find_first_not_of("abcdefghijklmnopqrstuvwxyz0123456789-") != std::string::npos)
     return fail(errc::invalid_argument, "A job's name must have 1 to 64 of a-z, 0-9 and -.", job.name.substr(0, 100));
-  if (std::ranges::count(std::array{"gc", "check", "backup", "offload", "pin", "folder", "rescan"}, s.kind) == 0)
+  const auto kind = find_job_kind(s.kind);
+  if (kind.name.empty())
     return fail(errc::invalid_argument, "`kind` must be gc, check, backup, offload, pin, folder or rescan.",
                 s.kind.substr(0, 100));
-  if (!job.by_operator && s.kind != "offload" && s.kind != "pin")
+  if (!job.by_operator && !kind.is_for_users)
     return fail(errc::forbidden, "Only the operator may have a job of this kind.", s.kind);
   if (is_built_in({job.owner, job.name}) && s.kind != job.name)
     return fail(errc::invalid_argument, "The kind of a built-in job cannot be changed.", job.name);
@@ -149,7 +151,7 @@ status check_job(const queue_job& job) {
   if (!s.on.empty() && (!event_kind_from_name(s.on) || s.on.starts_with("queue.")))
     return fail(errc::invalid_argument, "`on` must be the name of an event, other than those of the queue itself.",
                 s.on.substr(0, 100));
-  return check_kind_settings(s);
+  return check_kind_settings(kind, s);
 }
 
 result<queue_job> find_job(const records::reader& state, const job_key& key) {
@@ -165,9 +167,10 @@ result<std::vector<queue_job>> list_jobs(const records::reader& state, const std
   std::vector<queue_job> jobs;
   WEIR_CHECK(state.each<queue_job>([&](stored<queue_job> job) { jobs.push_back(std::move(job.value)); },
                                    {owner ? records::encode_prefix(*owner) : "", {}}));
-  for (const char* kind : built_in_kinds)
-    if (owner.value_or(node_owner) == node_owner && !state.get<queue_job>({node_owner, kind}))
-      jobs.push_back(built_in_job(kind));
+  for (const auto& kind : job_kinds)
+    if (const std::string name{kind.name};
+        kind.is_built_in && owner.value_or(node_owner) == node_owner && !state.get<queue_job>({node_owner, name}))
+      jobs.push_back(built_in_job(name));
   std::ranges::sort(jobs, {}, records::table_of<queue_job>::key);
   return jobs;
 }

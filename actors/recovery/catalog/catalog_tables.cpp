@@ -75,8 +75,8 @@ std::string counted_fields(replication r) {
 
 std::string counted_fields(const queue::queue_job& j) {
   const auto& s = j.settings;
-  return summary_of_fields(s, j.paused, s.exclude, s.links, s.folders, s.deletes, s.allow_empty, s.exclude_caches,
-                           s.one_file_system, s.no_watch, s.at, s.delete_excluded, s.max_wait);
+  return summary_of_fields(s, j.paused, s.exclude, s.deletes, s.allow_empty, s.exclude_caches, s.one_file_system,
+                           s.no_watch, s.at, s.delete_excluded, s.max_wait);
 }
 
 /// Only the end of a run that has changed something counts.

@@ -1,7 +1,7 @@
 #pragma once
 // Where the command line reads the files of a data set from. Everything that is returned has been verified.
 #include "node/cli/context.hpp"
-#include "node/cli/trees/stored_tree.hpp"
+#include "node/cli/store/downloads/stored_tree.hpp"
 #include "storage/unixfs/data.hpp"
 
 #include <filesystem>

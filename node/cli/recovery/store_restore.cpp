@@ -1,5 +1,5 @@
 // store restore: puts a backup's records into the data folder of a stopped node.
-#include "actors/jobs/backups.hpp"
+#include "actors/jobs/node_backups.hpp"
 #include "adapters/json/writer.hpp"
 #include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/recover.hpp"

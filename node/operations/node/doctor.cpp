@@ -1,5 +1,5 @@
 // Collects the facts for the set-up checks. All probes run concurrently on the API's loop.
-#include "actors/jobs/backups.hpp"
+#include "actors/jobs/node_backups.hpp"
 #include "actors/model/budgets/first_budget.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/collections/tables.hpp"

@@ -75,7 +75,7 @@ def a_failing_backup_says_what_failed_and_what_to_do(folder: pathlib.Path) -> No
         for _ in range(20):  # not even root can store so long a path
             os.mkdir("d" * 250, dir_fd=deep)
             deep = os.open("d" * 250, os.O_RDONLY, dir_fd=deep)
-        weir(api, "queue", "set", "docs", "--kind", "folder", "--source", folder / "docs", "--target", "docs", "--folders", "--retries", 0)
+        weir(api, "queue", "set", "docs", "--kind", "folder", "--source", folder / "docs", "--target", "docs", "--retries", 0)
         check(re.match(r"\d+ paths? w\w+ not stored", message := ended(watch, "docs", 1, "failed")), message)
         for run in (2, 3):
             weir(api, "queue", "run", "docs")

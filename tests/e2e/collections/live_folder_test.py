@@ -137,7 +137,8 @@ def a_job_has_the_settings_of_sync(folder: pathlib.Path) -> None:
         unpack(source / "a", b"2")
         eventually_strict(lambda: api.request("GET", "/api/v1/collections/plain/data?path=a", raw=True) == b"2",
                           "the change time is noticed")
-        same([entry["path"] for entry in api.everything("/api/v1/collections/plain/entries", recursive=1)], ["a", "cache/x", "gone"])
+        same([entry["path"] for entry in api.everything("/api/v1/collections/plain/entries", recursive=1)],
+             ["a", "cache/x", "gone", "hollow/", "link"])
         same(next((run["state"], run["files"]) for run in weir(api, "snapshots", "files")), ("complete", 4))
         too_long = folder / "deep" / "/".join(["n" * 250] * 5)
         too_long.mkdir(parents=True)

@@ -34,7 +34,7 @@ class Mirror:
             weir(self.api, "sync", self.source, "sync", "--delete", *options, expect=int(fails))
         else:
             weir(self.api, "queue", "set", "job", "--kind", "folder", "--source", self.source, "--target", "backup", "--no-watch",
-                 "--delete", "--links", "--folders", "--retries", 0, *options)
+                 "--delete", "--retries", 0, *options)
             if self.runs:  # a new job starts by itself
                 weir(self.api, "queue", "run", "job")
             self.runs += 1

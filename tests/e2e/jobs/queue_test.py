@@ -105,6 +105,7 @@ def a_watched_folder_is_stored_and_a_failure_is_retried(folder):
 
         put(api, "watch", kind="folder", source=str(source), target="files")
         check(stored("sub/large") == large, "a file that was there")
+        check(stored("link") == bytes(folder / "node/version"), "a link is stored, and not followed")
         (folder / "new").mkdir()
         (folder / "new/note").write_bytes(b"first")
         (folder / "new").rename(source / "new")
@@ -112,8 +113,8 @@ def a_watched_folder_is_stored_and_a_failure_is_retried(folder):
         (folder / "note").write_bytes(b"other")
         (folder / "note").rename(source / "new/note")
         check(stored("new/note", 2) == b"other", "a changed file")
-        check([e["fields"]["path"] for _, e in watch.events() if e["kind"] == "entry.stored"]
-              == ["sub/large", "new/note", "new/note"], "each file is stored once, and no link")
+        paths = sorted(e["fields"]["path"] for _, e in watch.events() if e["kind"] == "entry.stored")
+        check(paths == ["link", "new/note", "new/note", "sub/large"], f"each version is stored once: {paths}")
 
 
 def a_name_is_pinned_across_a_cancel_and_a_kill(folder):

@@ -41,7 +41,7 @@ TEST(folder_planner, looks_up_a_parent_once_and_still_finds_a_file_in_its_place)
     for (const auto* name : {"1", "2", "3"})
       std::ofstream{source / folder / name} << name;
   }
-  const plan_options options{.source = source.path().string(), .folders = false};
+  const plan_options options{.source = source.path().string()};
   const counting_listing stored{"top/ab"};
   walk_observer observer;
   sync_plan plan;
@@ -49,6 +49,7 @@ TEST(folder_planner, looks_up_a_parent_once_and_still_finds_a_file_in_its_place)
   while (planner.step().value_or(false)) {
   }
 
+  std::erase_if(plan.files, [](const planned_file& f) { return f.kind == file_kind::folder; });
   ASSERT_EQ(plan.files.size(), 9U);
   for (const auto& f : plan.files)
     EXPECT_EQ(f.displaces, f.path.starts_with("top/ab/")) << f.path;

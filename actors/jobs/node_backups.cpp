@@ -1,4 +1,4 @@
-#include "actors/jobs/backups.hpp"
+#include "actors/jobs/node_backups.hpp"
 
 #include "actors/jobs/interrupted_run.hpp"
 #include "actors/model/catalog/catalog_hooks.hpp"

@@ -1,4 +1,4 @@
-#include "actors/jobs/folder_watcher.hpp"
+#include "actors/backup/folder_watcher.hpp"
 
 #include "messages/support/log.hpp"
 #include "storage/support/data_folder_guard.hpp"
