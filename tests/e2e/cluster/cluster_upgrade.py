@@ -151,4 +151,20 @@ def members_of_both_versions_forward_requests_to_each_other(folder):
         forward_operations(cluster.followers()[0], "upgraded", content)
 
 
-run_tests([members_of_both_versions_forward_requests_to_each_other, a_cluster_is_upgraded_one_member_at_a_time])
+def a_setting_that_the_old_version_cannot_store_waits_for_the_upgrade(folder):
+    with Cluster(folder, 0) as cluster:
+        old = old_node(cluster, "a", "--cluster").restart()
+        cluster.members.append(old)
+        new = cluster.add("--no-catalog")
+        eventually(lambda: "needs a feature" in new.log.read_text(), "the refusal")
+        write(new, "mixed")
+        watch = harness.Watch()
+        watch.attach(new.api)
+        upgrade(old)
+        eventually(lambda: any(event["kind"] == "archive.changed" and event["subject"] == "catalog" for _, event in watch.events()),
+                   "the stored setting")
+        watch.close()
+
+
+run_tests([members_of_both_versions_forward_requests_to_each_other, a_setting_that_the_old_version_cannot_store_waits_for_the_upgrade,
+           a_cluster_is_upgraded_one_member_at_a_time])
