@@ -249,6 +249,7 @@ def what_is_only_pinned_is_known(folder):
     pins = [{"cid": "bafkqaaa", "mode": "recursive", "name": "", "owner": "ann", "created": 86400000, "blocks": 12,
              "bytes": 2048}]
     with node_that({("GET", "/contents"): say({"items": [], "next": None}),
+                    **{("GET", f"/resolve?name={cid}"): say({"kind": "cid", "id": cid, "cid": cid}) for cid in ("bafkqaaa", "bafkqaab")},
                     ("GET", "/pins?cid=bafkqaaa"): say({"items": pins, "next": None}),
                     ("GET", "/pins"): say({"items": [], "next": None})}) as node:
         for word in ("status", "explain"):

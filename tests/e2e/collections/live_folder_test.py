@@ -101,7 +101,7 @@ def a_file_is_stored_if_it_only_grows(folder: pathlib.Path) -> None:
 
         write_tree(folder, {"source/log": bytes(size)})
         with node_that({**EMPTY_COLLECTION, ("GET", f"{ROUTE}/uploads"): say({"items": []}), ("PUT", ROUTE): write_meanwhile,
-                        ("POST", f"{ROUTE}/uploads"): say({"id": "u"})}) as node:
+                        ("POST", f"{ROUTE}/uploads"): say({"id": "u"}), ("POST", f"{ROUTE}/copy-one"): say({})}) as node:
             out, said = command(node, "sync", folder / "source", "files", "--json").communicate(timeout=DEADLINE)
         verbs = [verb for verb, path in node.asked if "/uploads" in path]
         same((json.loads(out)["files"], json.loads(out)["bytes"] == size, verbs[-1], "grew" in said),
