@@ -160,11 +160,15 @@ def a_restore_without_the_chain_pays_for_no_copy_again(folder: pathlib.Path) -> 
         restore = ("store", "restore", backup, "--data", node.folder)
         report, = weir(None, *restore)
         node.restart()
-        advance(a, 1000)
-        eventually(lambda: deal_ids(a, "slashed"), "the slashed deal")
-        eventually(lambda: "payments-paused" in [each["code"] for each in a.api.get("/api/v1/conditions")["items"]], "the pause")
-        advance(a, 100)
-        check(report["paymentsPaused"] and market_deals(cluster) == before, f"a copy was bought again: {report}")
+        advance(a, 2 * EPOCHS_PER_DAY)  # the node reads the state of its deals again
+
+        def waits_for_resume() -> bool:
+            advance(a, 10)
+            check(market_deals(cluster) == before, "a copy was bought again")
+            return bool(deal_ids(a, "slashed")) and report.get("paymentsPaused", False)
+        eventually(waits_for_resume, "the slashed deal")
+        check("payments-paused" in [each["code"] for each in a.api.get("/api/v1/conditions")["items"]], "the pause is not shown")
+        check(len(list(a.api.everything("/api/v1/deals"))) == 6, "a copy was proposed again")
         node.stop()
 
         report, = weir(None, *restore, "--chain", cluster.devnet.addresses["rpc"])
