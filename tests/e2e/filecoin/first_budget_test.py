@@ -15,7 +15,7 @@ from support.warm.site import WARM, Site
 
 @contextlib.contextmanager
 def real_network(folder: pathlib.Path, *devnet_options: str) -> Iterator[Cluster]:
-    cluster = Cluster(folder, 0, "--private-providers", "--allow-padding", "--no-catalog")
+    cluster = Cluster(folder, 0, "--no-require-token", "--private-providers", "--allow-padding", "--no-catalog")
     cluster.devnet.arguments += ["--network-name", "trial", *devnet_options]
     with cluster:
         yield cluster

@@ -5,9 +5,9 @@ import pathlib
 from support.checks import same
 from support.clients.ffs_tenant import COLD, Tenant
 from support.cluster.fixture import Cluster
-from support.contents.encryption import add, close_buckets, content_of, piece_of, secret
+from support.contents.encryption import add, close_buckets, content_of, piece_of, secret, store
 from support.harness import Api, check, devnet_node, run_tests, weir, write_tree
-from support.node.faults import refused
+from support.node.faults import event, refused
 from support.polling import eventually
 from support.recovery.steps import seed_words
 
@@ -25,9 +25,7 @@ def seed_files(folder: pathlib.Path) -> list[str]:
 
 def a_node_without_a_chain_creates_its_seed(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, chain=False) as cluster:
-        node = cluster.node("node", "--encrypt")
-        node.shows_words = False
-        api = node.restart().api
+        api = cluster.node("node").restart().api
         content = add(api, "early")
         close_buckets(api, [content])
         eventually(lambda: content_of(api, content)["placements"], "the piece")
@@ -52,8 +50,7 @@ def a_seed_is_replaced_only_while_nothing_needs_it(folder: pathlib.Path) -> None
 
 
 def a_cluster_has_one_seed(folder: pathlib.Path) -> None:
-    with Cluster(folder, 2, chain=False) as cluster:
-        cluster.add("--encrypt")
+    with Cluster(folder, 3, chain=False) as cluster:
         eventually(lambda: all(seed_files(member.folder) for member in cluster.members), "a seed on each member")
         first = cluster.leader()
         words = seed_words(first.api)
@@ -88,12 +85,22 @@ def nothing_is_safe_or_offloaded_until_the_words_are_shown(folder: pathlib.Path)
         weir(api, "offload", content["id"])
 
 
+def keep_free_offloads_once_the_words_are_shown(folder: pathlib.Path) -> None:
+    with devnet_node(folder, "--keep-free", "1000TiB") as (_, api, watch):
+        encrypted, plain = add(api, "encrypted", encryption="on"), add(api, "plain")
+        store(api, encrypted, plain)
+        eventually(lambda: not content_of(api, plain)["local"], "the offload of plain data")
+        check(content_of(api, encrypted)["local"], "it was offloaded")
+        seed_words(api)
+        watch.wait_for(event("piece.offloaded", piece_of(api, encrypted)["cid"]))
+
+
 def verify_needs_names_that_come_back(folder: pathlib.Path) -> None:
     write_tree(folder / "src", {"thesis": secret("thesis")})
     cluster = Cluster(folder, 0)
     cluster.devnet.arguments += ["--network-name", "trial"]
     with cluster:
-        options = ("--encrypt", "--no-catalog", "--private-providers", "--allow-padding", "--budget", "none")
+        options = ("--encrypt", "--no-catalog", "--no-require-token", "--private-providers", "--allow-padding", "--budget", "none")
         api = cluster.node("node", *options).restart().api
         cluster.control.post("/devnet/fund", {"address": api.post("/api/v1/wallets", {"name": "default"})["addr"], "amount": "100FIL"})
         for name, choice in (("listed", "--encrypt"), ("plain", "--no-encrypt")):
@@ -108,4 +115,5 @@ def verify_needs_names_that_come_back(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_node_without_a_chain_creates_its_seed, a_seed_is_replaced_only_while_nothing_needs_it, a_cluster_has_one_seed,
-               nothing_is_safe_or_offloaded_until_the_words_are_shown, verify_needs_names_that_come_back])
+               nothing_is_safe_or_offloaded_until_the_words_are_shown, keep_free_offloads_once_the_words_are_shown,
+               verify_needs_names_that_come_back])
