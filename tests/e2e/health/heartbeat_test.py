@@ -35,6 +35,7 @@ def store(node: Node) -> None:
 
 def a_failing_monitor_is_reported_and_the_url_stays_secret(folder: pathlib.Path) -> None:
     with push_monitor() as monitor, running(folder, *monitor.options(), "--log-level", "trace") as node:
+        node.process.show_words()
         monitor.await_beats()
         check(monitor.requests[0] == ("GET", f"/node/{SECRET}", {"status": "up", "ping": ""}), monitor.requests[0])
         shown = []
