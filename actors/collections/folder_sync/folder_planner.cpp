@@ -50,11 +50,11 @@ std::string folder_planner::disk_path(std::string_view inside) const {
 }
 
 std::string folder_planner::stored_path(const std::string& inside) const {
-  return options_.folder + (options_.has_attributes ? datasets::escape_name(inside) : inside);
+  return options_.folder + datasets::escape_name(inside);
 }
 
 std::string folder_planner::local_name(const std::string& stored) const {
-  return options_.has_attributes ? datasets::unescape_name(stored) : stored;
+  return datasets::unescape_name(stored);
 }
 
 void folder_planner::record(const std::string& inside, const status& outcome) {
@@ -148,8 +148,6 @@ status folder_planner::visit(const std::string& inside) {
     return leave_out(*skipped_mount, inside);
   if (failure != 0)
     return os_error(failure, "The path cannot be read", disk);
-  if (!options_.has_attributes && !is_utf8(inside))
-    return fail(errc::invalid_path, "The name is not UTF-8, and the node is too old to store it.");
   if (is_folder)
     return visit_folder(inside, about);
   if (!S_ISREG(about.st_mode) && !S_ISLNK(about.st_mode)) {
@@ -211,7 +209,7 @@ status folder_planner::visit_link(const std::string& inside, const struct stat& 
 
 /// A folder with entries gets an entry of its own only to keep its attributes, because S3 clients see that entry.
 status folder_planner::plan_folder(const open_folder& folder) {
-  if (folder.inside.empty() && (options_.folder.empty() || !options_.has_attributes))
+  if (folder.inside.empty() && options_.folder.empty())
     return {};
   auto f = describe(file_kind::folder, folder.inside, folder.about);
   f.is_parent = folder.has_entries || folder.inside.empty();
@@ -279,8 +277,6 @@ planned_file folder_planner::describe(file_kind kind, const std::string& inside,
   f.mtime = mtime_of(about);
   f.place = place_in(options_.source, stack_.empty() ? about : stack_.back().about);
   f.mode = about.st_mode & ALLPERMS;
-  if (!options_.has_attributes)
-    return f;
   if (f.size > 0)
     f.change_stamp = change_stamp_of(about);
   auto found = read_extra_attributes(f.disk_path, about);
@@ -317,14 +313,14 @@ result<bool> folder_planner::has_same_bytes(planned_file& f, const stored_file& 
 status folder_planner::add(planned_file f) {
   WEIR_TRY(const auto known, stored_.find(f.path));
   const bool was_busy = known && known->change_stamp == busy_stamp;
-  f.stores_busy = options_.stores_busy && options_.has_attributes && (options_.keeps_versions || !known || was_busy);
+  f.stores_busy = options_.stores_busy && (options_.keeps_versions || !known || was_busy);
   f.needs_upload = known && known->is_lost; // another entry with these bytes may share the damage
   WEIR_TRY(const bool is_same, known ? has_same_bytes(f, *known) : false);
   WEIR_TRY(f.displaces, !is_same || options_.deletes ? check_displacement(f) : false);
   if (is_same && !f.displaces) {
     plan_.unchanged += f.is_parent ? 0 : 1;
     const bool has_new_metadata = (f.mode && (known->mode != std::uint64_t{*f.mode} || known->mtime != f.mtime))
-                                  || (options_.has_attributes && known->attributes != f.attributes);
+                                  || known->attributes != f.attributes;
     f.is_restamped = !has_new_metadata && (was_busy || !options_.ignore_ctime) && !f.change_stamp.empty()
                      && known->change_stamp != f.change_stamp;
     f.source = f.path;

@@ -48,7 +48,6 @@ struct plan_options {
   std::string source;
   std::string folder{}; ///< in the collection; empty, or with a slash at its end
   ignore_rules excluded{};
-  bool has_attributes = true; ///< false for nodes of earlier releases
   bool keeps_versions = false;
   bool deletes = false, allow_empty = false;
   bool deletes_excluded = false; ///< `deletes` includes the excluded paths and the caches that are left out
