@@ -224,6 +224,7 @@ def an_explicit_setting_wins_and_lasts(folder: pathlib.Path) -> None:
             same(owner.run("collection", "create", f"c{len(options)}")["versioning"], "off")
             same(owner.settings("encrypt", "catalog", "versions"), ["false"] * 3)
             same(status_for_stranger(owner.addresses["api"] + "/api/v1/collections"), 401 if not options else 200)
+            same(len(owner.run("wallet", "seed", "show", "--yes")["words"].split()), 24)  # one upload may ask for encryption
 
 
 def a_demo_is_open_and_plain_from_its_first_start(folder: pathlib.Path) -> None:

@@ -108,7 +108,8 @@ result<bool> has_lost_keys(const records::reader& state, const filecoin::keystor
 status seed_manager::create_if_needed() {
   const auto state = host_.newest();
   WEIR_TRY(const auto settings, effective_archive_settings(*state, host_.env().archive.get()));
-  if (!keys_ || (!settings.encrypt && !settings.catalog))
+  // Outside a demo, a single upload may ask for encryption although the setting is off.
+  if (!keys_ || (!settings.encrypt && !settings.catalog && !host_.env().archive->has_safe_defaults))
     return {};
   // An error that names a file comes from a seed that was there.
   if (const auto present = keys_->seed();
