@@ -82,7 +82,7 @@ void new_dataset_request::describe(schema::builder& f) {
   f("name", wanted.name, "A unique name.").required();
   f("path", wanted.path, "A folder under a --reference-root of the node, or s3://BUCKET/PREFIX.").required();
   f("dealSize", wanted.deal_size,
-    "The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In warm storage after `weir init`, it is "
+    "The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In warm storage it is "
     "the largest that the providers take.")
       .in(schema::unit::bytes);
   f("minSize", wanted.min_size, "A CAR is closed at this size. The default is 60 % of the deal size.")

@@ -26,9 +26,8 @@ void warn_of_plain_data(context& c, const std::string& choice) {
       return;
   if (c.node().get("/node").value_or({})["chain"]["problem"]["code"].text == to_string(errc::no_network))
     return;
-  c.note(std::string{"warning: new files of this collection go to providers unencrypted, where anyone can download "
-                     "them. `weir sync --encrypt` changes that."}
-         + (choice == "off" ? "" : " If you ran `weir init`, this may be another node than that one."));
+  c.note("warning: new files of this collection go to providers unencrypted, where anyone can download them. `weir "
+         "sync --encrypt` changes that.");
 }
 
 } // namespace weir::cli

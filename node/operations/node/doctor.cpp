@@ -54,10 +54,9 @@ result<setup_check> check_encryption(const services& node) {
   if (!settings.encrypt && !node.has_network())
     return setup_check{name, check_status::skipped, "Encryption is off, and no data goes to providers."};
   if (!settings.encrypt)
-    return setup_check{
-        name, check_status::warning, "New data goes to providers unencrypted, where anyone can download it.",
-        "Unless the data is public, start the node once with --encrypt. If you ran `weir init`, this may "
-        "be another node than that one."};
+    return setup_check{name, check_status::warning,
+                       "New data goes to providers unencrypted, where anyone can download it.",
+                       "Unless the data is public, start the node once with --encrypt."};
   std::string plain;
   WEIR_CHECK(state->each<collection>([&plain](const stored<collection>& c) {
     if (c.value.encryption == encryption_choice::off)
