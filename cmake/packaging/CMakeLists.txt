@@ -42,7 +42,7 @@ install(TARGETS weir)
 install(FILES weir.toml grafana.json prometheus-rules.yml nginx.conf Caddyfile DESTINATION "${share}/weir")
 install(FILES sysusers.conf DESTINATION lib/sysusers.d RENAME weir.conf)
 install(FILES ../../LICENSE ../../LICENSE-APACHE ../../LICENSE-MIT ../../README.md ../../CONTRIBUTING.md ../../SECURITY.md
-  TYPE DOC)
+  ../../CHANGELOG.md TYPE DOC)
 install(DIRECTORY ../../docs TYPE DOC)
 
 # These files are generated while installing: the unit needs the final prefix, the completions and man pages the
