@@ -38,7 +38,7 @@ def blocks_of(text: str, language: str = "sh") -> list[str]:
 def on_devnet(block: str, network: Cluster) -> str:
     """The devnet skips ahead, so its heads alone would exceed the rate of a public gateway."""
     url = network.devnet.addresses["rpc"]
-    block = re.sub(r"https://\S+( --chain-rate \d+)?", url, block).replace("ADDRESS", RECIPIENT)
+    block = re.sub(r"https://\S+", url, block).replace("ADDRESS", RECIPIENT)
     return re.sub(r"--network (calibration|mainnet)", rf"\g<0> --chain {url}", block)
 
 

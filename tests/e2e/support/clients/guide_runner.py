@@ -4,6 +4,7 @@ The commands run as printed, in a scratch home folder, with these differences:
 
 - A server, such as `weir node`, is left running as in another terminal, and the next command waits until it is ready.
   It listens on free ports, and later commands get those in place of the printed ones.
+- The page gets the one node of `weir init`, which requires a token as on a real network, unless it sets up its own.
 - Placeholders such as CID get the values that the page's `Guide` has for them.
 - A command that needs a host outside this machine or a program that is not in PROGRAMS is not run. If it is a `weir`
   command, its name and options are checked against the program's help.
@@ -28,6 +29,7 @@ LOOPBACK = re.compile(r"127\.0\.0\.1:\d+")
 DEFAULT_LISTENERS = {"node": {"api": 3004, "gateway": 3005, "pieces": 3006}, "auth-server": {"api": 3007}, "devnet": {}}
 OTHER_LISTENERS = ("s3", "kubo-api", "cluster-api", "ipfs-proxy")
 ANY_PORT = "127.0.0.1:0"
+AS_ON_A_REAL_NETWORK = "--set require-token=true"
 
 Step = str | Callable[["Reader"], Any]
 
@@ -35,7 +37,8 @@ Step = str | Callable[["Reader"], Any]
 @dataclasses.dataclass
 class Guide:
     """What a page leaves to its reader. A step is a shell command or a function of the `Reader`."""
-    node: str | None = "--devnet"  # the options of the node that the page assumes, or None if it starts its own
+    init: str | None = "--network devnet"  # the options of `weir init` for the node that the page assumes, or None if it sets one up
+    prepare: list[Step] = dataclasses.field(default_factory=list)  # the steps before `weir init`
     setup: list[Step] = dataclasses.field(default_factory=list)
     values: dict[str, str | Callable[["Reader"], str]] = dataclasses.field(default_factory=dict)  # by placeholder
     before: dict[str, Step] = dataclasses.field(default_factory=dict)  # by the start of the command that needs the step
@@ -62,6 +65,18 @@ def check_against_help(command: str) -> None:
             check(re.search(rf"{option}(?![\w-])", shown.stdout), f"`{command}` has the unknown option {option}")
 
 
+class OperatorApi(Api):
+    """Sends the token of the node's data folder, if it has one."""
+
+    def __init__(self, node: Process) -> None:
+        super().__init__(node.addresses["api"])
+        file = node.folder / "admin-token"
+        self.headers = {"Authorization": f"Bearer {file.read_text().strip()}"} if file.exists() else {}
+
+    def request(self, method: str, path: str, body: Any = None, headers: dict[str, str] | None = None, raw: bool = False) -> Any:
+        return super().request(method, path, body, {**self.headers, **(headers or {})}, raw)
+
+
 class Reader:
     def __init__(self, home: pathlib.Path) -> None:
         self.home = home
@@ -83,7 +98,7 @@ class Reader:
 
     @property
     def api(self) -> Api:
-        return Api(self.node.addresses["api"])
+        return OperatorApi(self.node)
 
     def printed(self, pattern: str) -> str:
         """The newest match in what the commands have printed."""
@@ -166,7 +181,8 @@ class Reader:
 
     def follow(self, text: str, guide: Guide) -> tuple[int, int]:
         """Returns the number of commands that ran, and of all commands."""
-        for step in [*([] if guide.node is None else [f"weir node --data ~/weir {guide.node}"]), *guide.setup]:
+        own_node = [f"weir init {guide.init} --yes {AS_ON_A_REAL_NETWORK} > words", "weir node"]
+        for step in [*guide.prepare, *([] if guide.init is None else own_node), *guide.setup]:
             self.do(step)
         commands, ran = commands_of(text), 0
         pending = dict(guide.before)
