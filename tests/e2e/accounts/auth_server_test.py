@@ -16,7 +16,7 @@ def nodes_follow_the_server_and_fail_closed(folder):
 
     try:
         check(server.wait_ready() and list(server.addresses) == ["api"], server.tail())
-        auth = Api(server.addresses["api"])
+        auth = As(Api(server.addresses["api"]), (folder / "auth" / "admin-token").read_text().strip())
         refused(404, auth, "GET", "/contents")
         alice, boss = create(auth, "alice", quota=1000, maxCopies=2, password=PASSWORD), create(auth, "boss", admin=True)
         reader, session = key_of(alice, level="read"), login(auth, "alice")

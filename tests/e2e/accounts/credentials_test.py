@@ -153,7 +153,7 @@ def the_auth_server_ends_downloads_and_knows_sessions(folder: pathlib.Path) -> N
     server = Process("auth", folder / "auth", ["auth-server", "--data", folder / "auth", "--api", "127.0.0.1:0"]).start()
     try:
         check(server.wait_ready(), server.tail())
-        auth = Api(server.addresses["api"])
+        auth = As(Api(server.addresses["api"]), (folder / "auth" / "admin-token").read_text().strip())
         alice = create(auth, "alice", password=PASSWORD)
         with devnet_node(folder, "--auth-url", auth.base) as (_, api, _):
             session, key = As(api, login(auth, "alice").token), alice.post("/api/v1/users/me/keys", {"expires": "1h"})
