@@ -27,14 +27,10 @@ status into_keep_within(version_options& versions, const std::string& text) {
 std::map<std::string, std::string> version_settings_in_force(const node_options& options) {
   const auto& on = options.versions.on;
   const auto& keep = options.versions.keep;
-  return {{"versions", on.value_or(false) ? "true" : "false"},
-          {"keep-last", std::to_string(keep.last)},
-          {"keep-hourly", std::to_string(keep.hourly)},
-          {"keep-daily", std::to_string(keep.daily)},
-          {"keep-weekly", std::to_string(keep.weekly)},
-          {"keep-monthly", std::to_string(keep.monthly)},
-          {"keep-yearly", std::to_string(keep.yearly)},
-          {"keep-within", std::to_string(keep.within_s) + "s"}};
+  return {{"versions", on.value_or(false) ? "true" : "false"}, {"keep-last", std::to_string(keep.last)},
+          {"keep-hourly", std::to_string(keep.hourly)},        {"keep-daily", std::to_string(keep.daily)},
+          {"keep-weekly", std::to_string(keep.weekly)},        {"keep-monthly", std::to_string(keep.monthly)},
+          {"keep-yearly", std::to_string(keep.yearly)},        {"keep-within", std::to_string(keep.within_s) + "s"}};
 }
 
 } // namespace weir

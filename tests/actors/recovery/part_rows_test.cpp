@@ -15,8 +15,7 @@ struct catalog_rows : store_test {
     auto writer =
         *recovery::part_writer::create({}, key, [&](bytes_view data) { return file += as_text(data), status{}; });
     const auto state = store->snapshot();
-    EXPECT_TRUE(
-        recovery::write_changed_rows({*state, {}, stopping, max_keys}, *store, revision{1}, last, writer));
+    EXPECT_TRUE(recovery::write_changed_rows({*state, {}, stopping, max_keys}, *store, revision{1}, last, writer));
     EXPECT_TRUE(writer.finish());
     recovery::part_visitor visitor;
     visitor.row = [&](const mutation& m) {
