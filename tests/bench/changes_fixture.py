@@ -20,7 +20,8 @@ def initialized_node(cluster: Cluster, *options: object) -> Member:
     folder = cluster.folder
     home, config = {"HOME": str(folder), "XDG_CONFIG_HOME": str(folder / "config")}, folder / "config/weir/config.toml"
     if not config.exists():
-        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *DEFAULT_WARM, "--budget", "none", "--data", folder / "node"],
+        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *DEFAULT_WARM, "--budget", "none",
+                        "--data", folder / "node"],
                        env=dict(os.environ, **home), stdin=subprocess.DEVNULL, capture_output=True, timeout=DEADLINE, check=True)
     return cluster.node("node", "--config", config, *options, environment=home)
 

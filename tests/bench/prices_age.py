@@ -28,7 +28,8 @@ def records_growth(folder: pathlib.Path, days: int = YEAR) -> dict[str, float]:
     """A node from `weir init` syncs a folder that gets a file every day. Nothing is removed, so every piece stays."""
     with real_network(folder) as cluster:
         home = {"HOME": str(folder), "XDG_CONFIG_HOME": str(folder / "config")}
-        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *DEFAULT_WARM, "--budget", "none", "--data", folder / "node"],
+        subprocess.run([WEIR, "init", "--network", cluster.devnet.addresses["rpc"], *DEFAULT_WARM, "--budget", "none",
+                        "--data", folder / "node"],
                        env=dict(os.environ, **home), stdin=subprocess.DEVNULL, capture_output=True, timeout=DEADLINE, check=True)
         run = Days(cluster, cluster.node("node", "--config", folder / "config/weir/config.toml", environment=home).restart())
         sizes = {}

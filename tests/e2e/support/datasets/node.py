@@ -34,15 +34,16 @@ def snapshot(top: pathlib.Path) -> dict[str, bytes | str | None]:
 
 
 class Node:
-    """A node without a chain, unless `options` name one, that may read FOLDER/sources."""
+    """A node without a chain, unless `options` name one, that may read FOLDER/sources. It encrypts only with --encrypt."""
 
     def __init__(self, folder: pathlib.Path, *options: str) -> None:
         self.data, self.sources = folder / "node", folder / "sources"
         self.data.mkdir()
         self.sources.mkdir(exist_ok=True)
+        plain = () if {"--devnet", "--chain", "--encrypt"} & set(options) else ("--no-encrypt", "--no-catalog")  # the tests read its CARs
         self.process = Process("node", self.data, [
             "node", "--data", self.data, "--reference-root", self.sources, "--api", "127.0.0.1:0",
-            "--gateway", "127.0.0.1:0", "--pieces", "127.0.0.1:0", *options])
+            "--gateway", "127.0.0.1:0", "--pieces", "127.0.0.1:0", *plain, *options])
         self.api = Api("")
 
     def start(self, **environment: str) -> bool:
