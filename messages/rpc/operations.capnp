@@ -434,8 +434,7 @@ interface DatasetsApi @0xb179e3f0706f4b9a {
   # Show the kind of storage and the deal size that a new data set would get.
   # `datasets.defaults.get`. For the operator.
   defaultsSet @23 (request :DatasetsDefaultsSetRequest);
-  # Change the default deal size of new data sets.
-  # `datasets.defaults.set`. For the operator.
+  # No longer used.
 }
 
 interface DealsApi @0xb76bb125e516f92b {
@@ -1169,7 +1168,7 @@ interface UsersApi @0xa08e96b1a242f183 {
   # Check a token. Nodes with --auth-url call this.
   # `users.check`. For a user and the operator.
   issued @10 (request :UsersIssuedRequest) -> UsersIssuedResult;
-  # List the S3 keys and share links of others that end when the user is deleted.
+  # List what the user has issued for others, which ends if she is deleted or demoted.
   # `users.issued`. For the operator.
 }
 
@@ -1317,8 +1316,8 @@ struct Backup @0xff6147362a610cf6 {
   repair @12 :Bool;
   at @13 :Text; # The time of the daily run, in the node's time zone; empty if there is none.
   exclude @14 :List(Text); # For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
-  links @15 :Bool; # For folder, store symbolic links.
-  folders @16 :Bool; # For folder, store empty folders and the attributes of folders.
+  links @15 :Bool; # No longer used.
+  folders @16 :Bool; # No longer used.
   delete @17 :Bool; # For folder and rescan, delete the entries that the source no longer has.
   allowEmpty @18 :Bool; # For folder and rescan, let `delete` mirror a folder that has no files left.
   excludeCaches @19 :Bool; # For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
@@ -1809,7 +1808,7 @@ struct ClusterPinsRemoveRequest @0xfff7d1c7d5eb5625 {
 
 struct ClusterPolicyResult @0xe64c6a1f6827a67e {
   items @0 :List(PolicySetting);
-  stored @1 :Bool; # False until every member of an earlier release has been upgraded.
+  stored @1 :Bool; # False until every member has recorded its values.
 }
 
 struct ClusterRecoverRequest @0xb320d2e0b0605bcf {
@@ -1913,8 +1912,8 @@ struct Collection @0xe25f17b529caac13 {
   tags @27 :List(Tag);
   oldVersions @28 :UInt64; # The number of old versions and delete markers.
   oldVersionsSize @29 :UInt64; # The sum of their sizes.
-  keepWithinApplied @30 :UInt64; # In seconds. It exceeds `keepWithin` while that can also mean months.
-  warning @31 :Text; # Set while the retention rule is ambiguous, or versions are dated in the future.
+  keepWithinApplied @30 :UInt64; # No longer used.
+  warning @31 :Text; # Set while versions are dated in the future.
   wouldRemove @32 :CollectionWouldRemove; # After a change with `dryRun`: what its rules would remove at once.
   expectEvery @33 :Text; # How often data is expected: a duration, `never` or `auto`.
   backup @34 :BackupSource; # Set if it is a backup, whose next run undoes other changes.
@@ -2021,8 +2020,8 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   tags @29 :List(Tag);
   oldVersions @30 :UInt64; # The number of old versions and delete markers.
   oldVersionsSize @31 :UInt64; # The sum of their sizes.
-  keepWithinApplied @32 :UInt64; # In seconds. It exceeds `keepWithin` while that can also mean months.
-  warning @33 :Text; # Set while the retention rule is ambiguous, or versions are dated in the future.
+  keepWithinApplied @32 :UInt64; # No longer used.
+  warning @33 :Text; # Set while versions are dated in the future.
   asOf @34 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @35 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   lastCompleteRun @36 :SyncRun;
@@ -2582,10 +2581,10 @@ struct CreatedUser @0xe7500abf0eed87d7 {
   budget @8 :CreatedUserBudget; # What the node may pay for the user's market deals, in attoFIL, if that is limited.
   token @9 :Text; # The user's first API key.
   maxCopies @10 :UInt64; # Of each content; 0 is no limit.
-  maxLock @11 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  maxLock @11 :UInt64; # The longest retention, in seconds; 0 is the default of 400 days.
   lockModes @12 :List(Text); # The locks that the user may set.
   storageKinds @13 :List(Text); # The kinds of storage that the user may use.
-  endedKeys @14 :List(IssuedKey); # After a change: the S3 keys and share links of others that it ends.
+  endedKeys @14 :List(IssuedKey); # What the user issued for others, and has ended or is suspended.
   warmBudget @15 :CreatedUserWarmBudget; # The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning @16 :Text; # The budgets leave nothing for the storage in use, or do not limit it.
   tokenExpires @17 :Int64; # When that key expires; 0 is never.
@@ -2674,7 +2673,7 @@ struct Dataset @0x81a4965d92a91e38 {
 struct DatasetDefaults @0xd7fb160e1f179e14 {
   storage @0 :Text; # The kind of copies that the data set would get. One of: inherit, market, warm.
   dealSize @1 :UInt64;
-  fitDealSize @2 :Bool; # In warm storage, the default deal size is one that the providers take.
+  fitDealSize @2 :Bool; # No longer used.
   warning @3 :Text; # Why some of its CARs could get no copy.
 }
 
@@ -2828,13 +2827,13 @@ struct DatasetsChangeRequest @0xfcd0b1bcb6e8d87a {
 struct DatasetsCreateRequest @0xa2b60aa30e370aaa {
   name @0 :Text; # Required. A unique name.
   path @1 :Text; # Required. A folder under a --reference-root of the node, or s3://BUCKET/PREFIX.
-  dealSize @2 :UInt64; # The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In warm storage after `weir init`, it is the largest that the providers take. In bytes.
+  dealSize @2 :UInt64; # The largest piece, a power of two. The default is `pieceSize`, or 32GiB. In warm storage it is the largest that the providers take. In bytes.
   minSize @3 :UInt64; # A CAR is closed at this size. The default is 60 % of the deal size. In bytes.
   maxSize @4 :UInt64; # No CAR is larger. The default is 90 % of the deal size. In bytes.
   skipUnreadable @5 :Bool; # Leave out paths that cannot be read, instead of stopping.
   public @6 :Bool; # Announce the data set, and let anyone download its files and their names.
   noStore @7 :Bool; # Keep no CARs. Generate each again from the source when it is needed.
-  preserveMode @8 :Bool; # Keep the permissions of files and folders in the index.
+  preserveMode @8 :Bool; # Keep the permissions of files and folders in the index. The default is true.
   preserveMtime @9 :Bool; # Keep their modification times in the index.
   pieceSize @10 :UInt64; # Pad smaller pieces to this size, a power of two up to the deal size. In bytes.
   owner @11 :Text; # The user who gets the data set. The default is the caller.
@@ -2854,7 +2853,7 @@ struct DatasetsDefaultsGetRequest @0xaa7dfde6a95f6a9a {
 }
 
 struct DatasetsDefaultsSetRequest @0xf1818f81d2c17344 {
-  fitDealSize @0 :Bool; # Required. In warm storage, make the default deal size one that the providers take.
+  fitDealSize @0 :Bool; # No longer used.
 }
 
 struct DatasetsDownloadRequest @0xf2b0954a38f03a79 {
@@ -3258,7 +3257,7 @@ struct EncryptionExportRequest @0xcaa01ca9607242e2 {
 
 struct EncryptionSettings @0xe00b3e40b1e965d8 {
   encrypt @0 :Bool; # Whether data without a choice of its own is encrypted.
-  available @1 :Bool = true; # False while a member of the cluster runs a version that cannot encrypt.
+  available @1 :Bool = true; # Always true.
 }
 
 struct EntriesBatchRequest @0x9fd29a4d6be63697 {
@@ -4447,7 +4446,7 @@ struct Invitation @0xed4c6657f46b6445 {
   quota @4 :UInt64;
   claimedBy @5 :Text;
   maxCopies @6 :UInt64; # Of each content; 0 is no limit.
-  maxLock @7 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  maxLock @7 :UInt64; # The longest retention, in seconds; 0 is the default of 400 days.
   lockModes @8 :List(Text); # The locks that the user may set.
   storageKinds @9 :List(Text); # The kinds of storage that the user may use.
 }
@@ -4457,7 +4456,7 @@ struct InvitationsCreateRequest @0xa2d97f07692c2b48 {
   expires @1 :OptionalInt64; # How long the code is valid. The default is forever, or as long as the token that creates it. In milliseconds.
   quota @2 :UInt64; # The quota of the new user. The default is no limit. In bytes.
   maxCopies @3 :OptionalUInt64; # The most copies of a content; 0 is no limit. Operator only.
-  maxLock @4 :OptionalUInt64; # The longest retention; 0 is 100 years. Operator only. In seconds.
+  maxLock @4 :OptionalUInt64; # The longest retention; 0 is the default of 400 days. Operator only. In seconds.
   lockModes @5 :List(Text); # The allowed locks: any of governance, compliance and legal-hold, or none. Operator only.
   storageKinds @6 :List(Text); # The allowed kinds of storage: any of market and warm. Operator only.
 }
@@ -4516,10 +4515,10 @@ struct IpnsRecordsRecord @0xebe7ef9c676310f8 {
 }
 
 struct IssuedKey @0x8a687fec8119a71c {
-  kind @0 :Text; # One of: s3, share.
-  id @1 :Text; # The access key, or the id of the link.
-  owner @2 :Text;
-  name @3 :Text; # The label of the key, or the path of the link.
+  kind @0 :Text; # One of: s3, share, key, token, password, grant, invitation.
+  id @1 :Text; # The access key, the name of a token, the collection of a grant, or the id. Empty for a password.
+  owner @2 :Text; # For a grant, the user who has it.
+  name @3 :Text; # The label of a key, the path of a link, or the name of a granted collection.
   expires @4 :Int64; # 0 is never.
 }
 
@@ -4825,6 +4824,7 @@ struct NameRecovery @0xe6be77da6587c2d2 {
   keptUntil @4 :OptionalInt64; # When the catalog's deals end, if the names rest on it.
   detail @5 :Text;
   fix @6 :Text;
+  lacksWords @7 :Bool; # The seed words were never shown, so nothing is recoverable.
 }
 
 struct NameSummary @0xba983069a6b7008a {
@@ -4848,7 +4848,7 @@ struct NameSummary @0xba983069a6b7008a {
   keptUntil @17 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   provisional @18 :Bool; # The node has just started, and the verdict awaits the chain's head.
   parts @19 :List(Text); # With `parts`: the ids of the contents that hold the data.
-  names @20 :NameRecovery; # With `names`, if the catalog is on.
+  names @20 :NameRecovery; # With `names`. A devnet without a catalog leaves it out.
   oldVersionsCost @21 :Text; # With `cost`: the same for the contents that only old versions have.
   oldVersionsRent @22 :Text; # With `cost`: the rent of those contents.
   rentedSize @23 :OptionalUInt64; # With `cost`: the contents' share of the bytes of all their warm copies.
@@ -5003,7 +5003,7 @@ struct OperatorCredential @0xf5db2871f1238c80 {
   maker @3 :Text; # user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.
   expires @4 :Int64; # 0 is never.
   command @5 :Text; # The command that ends it.
-  ends @6 :Bool; # It ends with the user or the member.
+  ends @6 :Bool; # It ends with the user or the member, or is refused while the user is disabled.
 }
 
 struct Part @0xa8b77379faa12cf1 {
@@ -5668,8 +5668,8 @@ struct QueueJob @0x9376714cdd1a311b {
   runsOn @17 :Text; # In a cluster: the members that run the job. One of: all, leader, member.
   member @18 :Text; # The id of the member whose configuration or folder it is.
   exclude @19 :List(Text); # For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
-  links @20 :Bool; # For folder, store symbolic links.
-  folders @21 :Bool; # For folder, store empty folders and the attributes of folders.
+  links @20 :Bool; # No longer used.
+  folders @21 :Bool; # No longer used.
   delete @22 :Bool; # For folder and rescan, delete the entries that the source no longer has.
   allowEmpty @23 :Bool; # For folder and rescan, let `delete` mirror a folder that has no files left.
   at @24 :Text; # The time of the daily run, in the node's time zone; empty if there is none.
@@ -5784,8 +5784,8 @@ struct QueueSetRequest @0x83b8bd60a68a477c {
   repair @11 :Bool; # For check, repair damaged blocks from other copies.
   member @12 :Text; # For folder in a cluster, the member that has the folder. The default is the one that is asked.
   exclude @13 :List(Text); # For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
-  links @14 :Bool; # For folder, store symbolic links.
-  folders @15 :Bool; # For folder, store empty folders and the attributes of folders.
+  links @14 :Bool; # No longer used.
+  folders @15 :Bool; # No longer used.
   delete @16 :Bool; # For folder and rescan, delete the entries that the source no longer has.
   allowEmpty @17 :Bool; # For folder and rescan, let `delete` mirror a folder that has no files left.
   at @18 :Text; # Run daily at this time, as HH:MM or with am or pm, in the node's time zone.
@@ -6160,6 +6160,7 @@ struct ResolveRequest @0xcbed9ab859b34fc3 {
   cost @7 :Bool; # Add the summary with its deals and their price.
   parts @8 :Bool; # Add the summary with the ids of its contents, unless the name means a collection.
   names @9 :Bool; # Add the summary, and whether the seed words would recover the names.
+  utcOffset @10 :Int64; # The seconds by which the time zone of a date in TIME is ahead of UTC.
 }
 
 struct ResolvedName @0x81b24b958e7c60e8 {
@@ -6899,10 +6900,10 @@ struct User @0xfd8269de38d68d70 {
   address @7 :Text;
   budget @8 :UserBudget; # What the node may pay for the user's market deals, in attoFIL, if that is limited.
   maxCopies @9 :UInt64; # Of each content; 0 is no limit.
-  maxLock @10 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  maxLock @10 :UInt64; # The longest retention, in seconds; 0 is the default of 400 days.
   lockModes @11 :List(Text); # The locks that the user may set.
   storageKinds @12 :List(Text); # The kinds of storage that the user may use.
-  endedKeys @13 :List(IssuedKey); # After a change: the S3 keys and share links of others that it ends.
+  endedKeys @13 :List(IssuedKey); # What the user issued for others, and has ended or is suspended.
   warmBudget @14 :UserWarmBudget; # The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning @15 :Text; # The budgets leave nothing for the storage in use, or do not limit it.
   operatorCredentials @16 :List(OperatorCredential); # If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
@@ -6942,13 +6943,13 @@ struct UserWithUsage @0xff4e923b537ce608 {
   contents @10 :UInt64;
   pins @11 :UInt64;
   maxCopies @12 :UInt64; # Of each content; 0 is no limit.
-  maxLock @13 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  maxLock @13 :UInt64; # The longest retention, in seconds; 0 is the default of 400 days.
   lockModes @14 :List(Text); # The locks that the user may set.
   storageKinds @15 :List(Text); # The kinds of storage that the user may use.
   oldVersions @16 :UInt64; # The number of old versions and delete markers in the user's collections.
   oldVersionsSize @17 :UInt64; # The sum of their sizes. `usedBytes` counts equal files once.
   settingsBytes @18 :UInt64; # The part of `usedBytes` that settings take beyond their allowance.
-  endedKeys @19 :List(IssuedKey); # After a change: the S3 keys and share links of others that it ends.
+  endedKeys @19 :List(IssuedKey); # What the user issued for others, and has ended or is suspended.
   warmBudget @20 :UserWithUsageWarmBudget; # The same for the rent and fees of warm storage, in attoUSDFC for 30 days.
   budgetWarning @21 :Text; # The budgets leave nothing for the storage in use, or do not limit it.
   collections @22 :UInt64;
@@ -6986,10 +6987,10 @@ struct UsersChangeRequest @0xbc8d003e3f276cfd {
   quota @5 :OptionalUInt64; # How much the user may store; 0 is no limit. Operator only. In bytes.
   budget @6 :Text; # What the node may pay for the user's data: 10FIL/30d for market deals, 5USDFC/30d for warm storage. none removes the first, and no-usdfc the second. Operator only.
   maxCopies @7 :OptionalUInt64; # The most copies of a content; 0 is no limit. Operator only.
-  maxLock @8 :OptionalUInt64; # The longest retention; 0 is 100 years. Operator only. In seconds.
+  maxLock @8 :OptionalUInt64; # The longest retention; 0 is the default of 400 days. Operator only. In seconds.
   lockModes @9 :List(Text); # The allowed locks: any of governance, compliance and legal-hold, or none. Operator only.
   storageKinds @10 :List(Text); # The allowed kinds of storage: any of market and warm. Operator only.
-  keepIssuedKeys @11 :Bool; # Keep the S3 keys and share links that the user issued for others, which end with the user's keys otherwise. Operator only.
+  keepIssuedKeys @11 :Bool; # Keep the keys, links, passwords, grants and invitations that the user issued for others, which end otherwise. Operator only.
   dryRun @12 :Bool; # Return the user as the change would leave it, and change nothing.
   keep @13 :List(Text); # Keep this credential with the operator's rights, although the user has made it. Operator only.
 }
@@ -7006,7 +7007,7 @@ struct UsersCheckResultAccount @0xae180f0c84e45431 {
   admin @0 :Bool;
   quota @1 :UInt64;
   maxCopies @2 :UInt64; # Of each content; 0 is no limit.
-  maxLock @3 :UInt64; # The longest retention, in seconds; 0 is 100 years.
+  maxLock @3 :UInt64; # The longest retention, in seconds; 0 is the default of 400 days.
   lockModes @4 :List(Text); # The locks that the user may set.
   storageKinds @5 :List(Text); # The kinds of storage that the user may use.
 }
@@ -7017,19 +7018,19 @@ struct UsersCreateRequest @0xcf6e97f8ebcaeb55 {
   quota @2 :UInt64; # How much the user may store. The default is no limit. In bytes.
   password @3 :Text; # A password of 8 to 1024 bytes. Without one the user cannot log in.
   maxCopies @4 :OptionalUInt64; # The most copies of a content; 0 is no limit. Operator only.
-  maxLock @5 :OptionalUInt64; # The longest retention; 0 is 100 years. Operator only. In seconds.
+  maxLock @5 :OptionalUInt64; # The longest retention; 0 is the default of 400 days. Operator only. In seconds.
   lockModes @6 :List(Text); # The allowed locks: any of governance, compliance and legal-hold, or none. Operator only.
   storageKinds @7 :List(Text); # The allowed kinds of storage: any of market and warm. Operator only.
 }
 
 struct UsersDeleteRequest @0xebfbd120ff13c297 {
   name @0 :Text; # The user's name, or `me`.
-  keepIssuedKeys @1 :Bool; # Keep the S3 keys and share links that the user issued for others, which end with the user's keys otherwise. Operator only.
+  keepIssuedKeys @1 :Bool; # Keep the keys, links, passwords, grants and invitations that the user issued for others, which end otherwise. Operator only.
   keep @2 :List(Text); # Keep this credential with the operator's rights, although the user has made it. Operator only.
 }
 
 struct UsersDeleteResult @0xfafa486b2b4e2236 {
-  endedKeys @0 :List(IssuedKey); # The S3 keys and share links of others that have ended with the user's tokens.
+  endedKeys @0 :List(IssuedKey); # What the user issued for others, and has ended or is suspended.
   operatorCredentials @1 :List(OperatorCredential); # If an admin loses rights: all credentials with the operator's rights, and whether each has ended.
 }
 

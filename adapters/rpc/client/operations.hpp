@@ -810,10 +810,6 @@ public:
   template <class Fill = no_parameters>
   auto datasets_defaults_get(Fill fill = {}) { return call(api().getDatasets().defaultsGetRequest(), fill); }
 
-  /// Change the default deal size of new data sets.
-  template <class Fill = no_parameters>
-  auto datasets_defaults_set(Fill fill = {}) { return call(api().getDatasets().defaultsSetRequest(), fill); }
-
   /// Send the small changes that a rescan job has collected to providers now.
   template <class Fill = no_parameters>
   auto datasets_flush(Fill fill = {}) { return call(api().getDatasets().flushRequest(), fill); }
@@ -1018,7 +1014,7 @@ public:
   template <class Fill = no_parameters>
   auto users_export(Fill fill = {}) { return call(api().getUsers().exportRequest(), fill); }
 
-  /// List the S3 keys and share links of others that end when the user is deleted.
+  /// List what the user has issued for others, which ends if she is deleted or demoted.
   template <class Fill = no_parameters>
   auto users_issued(Fill fill = {}) { return call(api().getUsers().issuedRequest(), fill); }
 

@@ -68,8 +68,6 @@ export type Backup = {
   repair: boolean
   at: string // The time of the daily run, in the node's time zone; empty if there is none.
   exclude: string[] // For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
-  links: boolean // For folder, store symbolic links.
-  folders: boolean // For folder, store empty folders and the attributes of folders.
   delete: boolean // For folder and rescan, delete the entries that the source no longer has.
   deleteExcluded: boolean // For folder and rescan, let `delete` also delete what is excluded.
   allowEmpty: boolean // For folder and rescan, let `delete` mirror a folder that has no files left.
@@ -354,8 +352,7 @@ export type Collection = {
   expectEvery: string // How often data is expected: a duration, `never` or `auto`.
   oldVersions: number // The number of old versions and delete markers.
   oldVersionsSize: number // The sum of their sizes.
-  keepWithinApplied: number // In seconds. It exceeds `keepWithin` while that can also mean months.
-  warning?: string // Set while the retention rule is ambiguous, or versions are dated in the future.
+  warning?: string // Set while versions are dated in the future.
   wouldRemove?: {
     versions: number // The number of old versions and delete markers that were removed.
     size: number // The sum of their sizes.
@@ -445,8 +442,7 @@ export type CollectionWithVerdict = {
   expectEvery: string // How often data is expected: a duration, `never` or `auto`.
   oldVersions: number // The number of old versions and delete markers.
   oldVersionsSize: number // The sum of their sizes.
-  keepWithinApplied: number // In seconds. It exceeds `keepWithin` while that can also mean months.
-  warning?: string // Set while the retention rule is ambiguous, or versions are dated in the future.
+  warning?: string // Set while versions are dated in the future.
   backup?: BackupSource // Set if it is a backup, whose next run undoes other changes.
   access?: string // `read` or `write` if another owner has granted it to the caller.
   verdict: Verdict // Whether the data is safe with providers.
@@ -648,10 +644,10 @@ export type CreatedUser = {
     remaining: string
   } | null // What the node may pay for the user's market deals, in attoFIL, if that is limited.
   maxCopies: number // Of each content; 0 is no limit.
-  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  maxLock: number // The longest retention, in seconds; 0 is the default of 400 days.
   lockModes: string[] // The locks that the user may set.
   storageKinds: string[] // The kinds of storage that the user may use.
-  endedKeys?: IssuedKey[] // After a change: the S3 keys and share links of others that it ends.
+  endedKeys?: IssuedKey[] // What the user issued for others, and has ended or is suspended.
   warmBudget: {
     limit: string
     period: number
@@ -721,7 +717,6 @@ export type Dataset = {
 export type DatasetDefaults = {
   storage: Storage // The kind of copies that the data set would get.
   dealSize: number
-  fitDealSize: boolean // In warm storage, the default deal size is one that the providers take.
   warning?: string // Why some of its CARs could get no copy.
 }
 
@@ -985,7 +980,7 @@ export type Encryption = 'inherit' | 'on' | 'off'
 
 export type EncryptionSettings = {
   encrypt: boolean // Whether data without a choice of its own is encrypted.
-  available: boolean // False while a member of the cluster runs a version that cannot encrypt.
+  available: boolean // Always true.
 }
 
 export type Entry = {
@@ -1307,7 +1302,7 @@ export type Invitation = {
   quota: number
   claimedBy: string
   maxCopies: number // Of each content; 0 is no limit.
-  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  maxLock: number // The longest retention, in seconds; 0 is the default of 400 days.
   lockModes: string[] // The locks that the user may set.
   storageKinds: string[] // The kinds of storage that the user may use.
 }
@@ -1330,9 +1325,9 @@ export type IpnsRecord = {
 
 export type IssuedKey = {
   kind: 's3' | 'share' | 'key' | 'token' | 'password' | 'grant' | 'invitation'
-  id: string // The access key, or the id of the link.
-  owner: string
-  name: string // The label of the key, or the path of the link.
+  id: string // The access key, the name of a token, the collection of a grant, or the id. Empty for a password.
+  owner: string // For a grant, the user who has it.
+  name: string // The label of a key, the path of a link, or the name of a granted collection.
   expires: number // 0 is never.
 }
 
@@ -1545,6 +1540,7 @@ export type NameRecovery = {
   keptUntil: number | null // When the catalog's deals end, if the names rest on it.
   detail: string
   fix: string
+  lacksWords?: boolean // The seed words were never shown, so nothing is recoverable.
 }
 
 export type NameSummary = {
@@ -1568,7 +1564,7 @@ export type NameSummary = {
   cost?: string // With `cost`: the contents' share of the price of their current deals, in attoFIL.
   rent?: string // With `cost`: their share of the rent of warm copies, in attoUSDFC per month.
   parts?: string[] // With `parts`: the ids of the contents that hold the data.
-  names?: NameRecovery // With `names`, if the catalog is on.
+  names?: NameRecovery // With `names`. A devnet without a catalog leaves it out.
   oldVersionsCost?: string // With `cost`: the same for the contents that only old versions have.
   oldVersionsRent?: string // With `cost`: the rent of those contents.
   rentedSize?: number // With `cost`: the contents' share of the bytes of all their warm copies.
@@ -1647,7 +1643,7 @@ export type OperatorCredential = {
   maker: string // user:NAME, token:NAME, or member:NAME for a node's own token. Empty if it is unknown.
   expires: number // 0 is never.
   command: string // The command that ends it.
-  ends: boolean // It ends with the user or the member.
+  ends: boolean // It ends with the user or the member, or is refused while the user is disabled.
 }
 
 export type Part = {
@@ -1978,8 +1974,6 @@ export type QueueJob = {
   repair: boolean
   at: string // The time of the daily run, in the node's time zone; empty if there is none.
   exclude: string[] // For folder and rescan, the patterns of paths to leave out, as for `weir sync`.
-  links: boolean // For folder, store symbolic links.
-  folders: boolean // For folder, store empty folders and the attributes of folders.
   delete: boolean // For folder and rescan, delete the entries that the source no longer has.
   deleteExcluded: boolean // For folder and rescan, let `delete` also delete what is excluded.
   allowEmpty: boolean // For folder and rescan, let `delete` mirror a folder that has no files left.
@@ -2572,10 +2566,10 @@ export type User = {
     remaining: string
   } | null // What the node may pay for the user's market deals, in attoFIL, if that is limited.
   maxCopies: number // Of each content; 0 is no limit.
-  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  maxLock: number // The longest retention, in seconds; 0 is the default of 400 days.
   lockModes: string[] // The locks that the user may set.
   storageKinds: string[] // The kinds of storage that the user may use.
-  endedKeys?: IssuedKey[] // After a change: the S3 keys and share links of others that it ends.
+  endedKeys?: IssuedKey[] // What the user issued for others, and has ended or is suspended.
   warmBudget: {
     limit: string
     period: number
@@ -2602,10 +2596,10 @@ export type UserWithUsage = {
     remaining: string
   } | null // What the node may pay for the user's market deals, in attoFIL, if that is limited.
   maxCopies: number // Of each content; 0 is no limit.
-  maxLock: number // The longest retention, in seconds; 0 is 100 years.
+  maxLock: number // The longest retention, in seconds; 0 is the default of 400 days.
   lockModes: string[] // The locks that the user may set.
   storageKinds: string[] // The kinds of storage that the user may use.
-  endedKeys?: IssuedKey[] // After a change: the S3 keys and share links of others that it ends.
+  endedKeys?: IssuedKey[] // What the user issued for others, and has ended or is suspended.
   warmBudget: {
     limit: string
     period: number
