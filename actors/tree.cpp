@@ -1,7 +1,6 @@
 #include "actors/tree.hpp"
 
 #include "actors/backup/stretches/stretch_parts.hpp"
-#include "actors/cluster/consensus/feature_gate.hpp"
 #include "actors/cluster/consensus/fence.hpp"
 #include "actors/cluster/data/data_server.hpp"
 #include "actors/cluster/data/holders.hpp"
@@ -65,8 +64,6 @@ public:
     this->options.pieces.link_rate = [link = actors.link] { return link->rate(); };
     actors.directory = std::make_shared<service_directory>();
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});
-    if (clustered())
-      actors.archive->feature_level = cluster::feature_level_in;
     actors.archive->policy = this->parts.policy;
     actors.archive->has_safe_defaults = this->options.has_safe_defaults;
     follow_policy();

@@ -93,7 +93,7 @@ source_view view_source(const dataset_backends& backends, const source_query& qu
   return view;
 }
 
-/// Fails for a member that is down or runs an earlier release.
+/// Fails for a member that is down.
 result<source_view> ask_for_view(const domain& d, const cluster::member_id& id, const source_query& query) {
   if (!cluster::is_responsive(*d.cluster, id))
     return fail(errc::unreachable);

@@ -4,7 +4,6 @@
 #include "actors/model/replicas/components.hpp"
 #include "actors/support/prepare.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
-#include "storage/replication/older_version.hpp"
 
 #include <caf/typed_event_based_actor.hpp>
 
@@ -97,15 +96,10 @@ status run_on_every_member(job_run& run) {
   using namespace member_jobs;
   WEIR_TRY(const auto members, run.d.look()->list<cluster::member>());
   const auto parts = std::make_shared<std::vector<std::pair<std::string, result<std::string>>>>();
-  // Members of every release read the first version, which has all settings of these kinds but the schedule.
-  auto job = run.job;
-  job.settings.at.clear();
-  const auto body = records::encode_as_version_without_loss(job, 1).value_or(records::encode(job));
+  const auto body = records::encode(run.job);
   for (const auto& m : members) {
     auto answered = [&run, parts, name = m.value.name, count = members.size()](const result<std::string>& outcome) {
       parts->emplace_back(name, outcome);
-      if (!outcome && outcome.error().code == errc::unsupported)
-        parts->back().second = fail(errc::unsupported, "It cannot run this job until it is upgraded.");
       if (parts->size() == count)
         run.finish(combined(*parts));
     };

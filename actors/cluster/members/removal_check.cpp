@@ -80,8 +80,7 @@ task<nothing> verify_plan(const service& owner, removal_plan plan, member_id lea
         co_return outcome_without_verification(plan.is_up, leaving);
       const std::vector one{*holder};
       WEIR_AWAIT_RESULT(outcome, verify_copies(owner.self(), *owner.env().cluster, others.object, one));
-      if ((!outcome && outcome.error().code == errc::unsupported && !plan.is_up)
-          || !owner.newest()->get<replicated_object>(others.object.id))
+      if (!owner.newest()->get<replicated_object>(others.object.id))
         outcome = nothing{};
     }
     if (!outcome)

@@ -215,15 +215,12 @@ struct monitor_state {
     return peer_reply{};
   }
 
-  /// A member of an earlier release may be the leader, and is taken to see what this one sees.
   void note_followed(const member_report& report) {
     const auto& chain = d.world.chain;
     if (!chain || d.cluster->leading)
       return;
     notifier.observe(d);
-    if (value_of(report.metrics, metrics::followed).empty())
-      chain->follow_leader(chain->evidence().head);
-    else if (const auto height = report.number(metrics::followed, UINT64_MAX); height != UINT64_MAX)
+    if (const auto height = report.number(metrics::followed, UINT64_MAX); height != UINT64_MAX)
       chain->follow_leader(epoch{static_cast<std::int64_t>(height)});
     notifier.observe(d);
   }
@@ -298,7 +295,7 @@ monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, d
   state.ticked = state.caught_up_at = state.applied_at = self->clock().now();
   caf::anon_send(state.d.cluster->peers, register_method{heartbeat_method, call_policy::members, peer_handler{self}});
   state.add_peer(state.d.cluster->self);
-  state.measure_abilities(); // a heartbeat without them would be taken for one of an earlier release
+  state.measure_abilities(); // the first heartbeat needs them
   for (const auto& m : state.d.look()->list<member>().value_or({}))
     state.add_peer(m.value.id);
   state.tick();

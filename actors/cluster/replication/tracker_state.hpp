@@ -114,7 +114,6 @@ struct tracker_state {
 
   // tracker_waiters.cpp: acknowledgements
   caf::result<nothing> await(const await_copies& request);
-  task<nothing> verify_holder(replicated_object object, member_id holder);
   std::size_t count_verified(const records::reader& state, const stored<replicated_object>& object,
                              const std::vector<member>& holders, const copy_waiter& waiter);
   void answer_waiters(const object_id& id);

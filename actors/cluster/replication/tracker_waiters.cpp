@@ -19,18 +19,6 @@ caf::result<nothing> tracker_state::await(const await_copies& request) {
   return promise;
 }
 
-/// A member of an earlier release can only confirm that its blocks are present. That is enough here, because nothing
-/// is deleted, and because writes must go on during an upgrade.
-task<nothing> tracker_state::verify_holder(replicated_object object, member_id holder) {
-  const std::vector holders{holder};
-  WEIR_AWAIT_RESULT(auto verified, verify_copies(self, *d.cluster, object, holders));
-  if (verified || verified.error().code != errc::unsupported)
-    co_return verified;
-  const peer_call call{holder, sync_method, object.id.value, std::chrono::minutes{1}};
-  WEIR_AWAIT_CHECK(ask_actor(self, own_timeout, d.cluster->peers, call));
-  co_return nothing{};
-}
-
 void tracker_state::retry_waiter(const object_id& id, copy_checks& checks) {
   checks.retry = true;
   waiter_timeouts.add(id, waiter_retry_delay);
@@ -49,7 +37,7 @@ std::size_t tracker_state::count_verified(const records::reader& state, const st
     else if (kind_of(id) == object_kind::piece || copy->rev > object.rev || waiter.checks->verified.contains(holder.id))
       ++count;
     else if (waiter.checks->asked.insert(holder.id).second)
-      verify_holder(object.value, holder.id)
+      verify_copies(self, *d.cluster, object.value, {holder.id})
           .then([this, id, from = holder.id, checks = waiter.checks](const result<nothing>& verified) {
             if (!verified) {
               checks->asked.erase(from);

@@ -13,9 +13,6 @@ struct policy_rules;
 namespace filecoin {
 class keystore;
 }
-namespace records {
-class reader;
-}
 class catalog_supplier;
 
 struct archive_context {
@@ -24,8 +21,6 @@ struct archive_context {
   std::shared_ptr<const filecoin::keystore> keys;
   /// Set before the first actor starts. If it is null, pieces carry no catalog.
   std::shared_ptr<catalog_supplier> catalog = {};
-  /// Reads the cluster's feature level. Null on a node that is alone.
-  result<std::uint64_t> (*feature_level)(const records::reader&) = nullptr;
   /// See actors/model/policy/policy.hpp. Null on a node that is alone.
   std::shared_ptr<const cluster::policy_rules> policy = {};
   /// Encryption, the catalog and versions are on unless the operator turns them off. False for a demo.

@@ -25,9 +25,9 @@ inline constexpr const char* queue = "pinqueue";
 inline constexpr const char* ipfs = "ipfs";         ///< the IPFS node's addresses, separated by spaces
 inline constexpr const char* revision = "revision"; ///< the last one that the member has applied
 inline constexpr const char* lag = "lag"; ///< this member's revision minus that one when it arrived; may be negative
-/// Of the leader: the newest head up to which it has followed the deals. Earlier releases do not report it.
+/// Of the leader: the newest head up to which it has followed the deals.
 inline constexpr const char* followed = "followed";
-/// See `member_abilities::text`. Earlier releases do not report it.
+/// See `member_abilities::text`.
 inline constexpr const char* abilities = "abilities";
 /// The same text with the sources, from the service `datasets` to its own monitor. It is not sent.
 inline constexpr const char* sources = "sources";
@@ -38,7 +38,7 @@ inline constexpr std::array informed{free_space, repo_size, tags, bandwidth, que
 /// Peer methods of the pin tracker. The body is an object id; `recover` takes an empty one for all objects.
 inline constexpr const char* sync_method = "PinTracker.Sync";
 inline constexpr const char* recover_method = "PinTracker.Recover";
-/// Reads and hashes the copy. `sync` does the same, except on a member of an earlier release, which lacks this method.
+/// Reads and hashes the copy.
 inline constexpr const char* verify_method = "PinTracker.Verify";
 /// Verifies all copies, and answers with a summary. It has no body. errc::corrupt if one is damaged.
 inline constexpr const char* scrub_method = "PinTracker.Scrub";

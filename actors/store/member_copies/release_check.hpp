@@ -11,8 +11,7 @@ class block_store;
 namespace weir::cluster {
 
 /// Succeeds if each of `members` has verified its copy after this call began, or was verifying it then. An empty list
-/// fails. errc::unreachable if a member does not respond, and errc::unsupported if one runs a release that cannot
-/// verify. In both cases no member reads anything.
+/// fails. errc::unreachable if a member does not respond; in that case no member reads anything.
 task<nothing> verify_copies(caf::scheduled_actor* self, const cluster_context& cluster, const replicated_object& object,
                             const std::vector<member_id>& members);
 

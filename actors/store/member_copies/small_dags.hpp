@@ -13,7 +13,7 @@ result<std::string> serve_small_dags(block_store& blocks, const std::string& req
 
 /// Asks the responsive sources in turn for the contents of one batch (see `plan_batches`). Verifies the DAGs that
 /// arrive complete, and makes them durable under `holder`, or under their contents' ids if it is empty. Returns the
-/// other contents, which are all if the sources run an earlier release. Only a failed write is an error.
+/// other contents. Only a failed write is an error.
 result<std::vector<const content*>> copy_small_dags(const domain& d, block_ledger& ledger,
                                                     std::vector<const content*> wanted,
                                                     const std::vector<member>& sources, const content_id& holder = {});
