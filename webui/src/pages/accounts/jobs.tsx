@@ -24,8 +24,6 @@ const kinds: Record<string, string> = {
 const pathOf = (job: QueueJob, action = '') => `/queue/jobs/${job.name}${action}?owner=${encodeURIComponent(job.owner)}`
 
 const folderFlags = [
-  ['links', 'Store symbolic links'],
-  ['folders', 'Store empty folders and the attributes of folders'],
   ['delete', 'Delete what the folder no longer has'],
   ['deleteExcluded', 'Also delete excluded files'],
   ['allowEmpty', 'Also delete if the folder has no files left'],
