@@ -5,9 +5,10 @@ import pathlib
 from collections.abc import Iterator
 
 from support.checks import same
-from support.cluster.fixture import Cluster
+from support.cluster.fixture import Cluster, Member
 from support.harness import Api, check, run_tests, weir
 from support.polling import eventually
+from support.recovery.steps import advance_to, lose, recover, seed_words, start_recovered
 from support.values import Json
 from support.warm.devnet import WarmDevnet
 from support.warm.site import WARM, Site
@@ -51,6 +52,42 @@ def market_deals_wait_for_a_budget_once(folder: pathlib.Path) -> None:
         site.await_safe(later)
 
 
+def after_sleeping_until(cluster: Cluster, node: Member, epoch: int) -> Site:
+    node.stop()
+    advance_to(cluster, epoch)
+    return site_of(cluster, node.restart().api)
+
+
+def check_repairs_and_renews(cluster: Cluster, node: Member, content: Json) -> None:
+    site = site_of(cluster, node.api)
+    victim = site.until(lambda: site.copies(content), "the copies")[0]["id"]
+    cluster.control.post("/devnet/slash", {"deal": victim})
+    site.until(lambda: len([copy for copy in site.copies(content) if copy["id"] != victim]) == 2, "the repair")
+    end = max(copy["end"] for copy in site.copies(content))
+    site = after_sleeping_until(cluster, node, end - 20 * 2880)
+    site.until(lambda: len([copy for copy in site.copies(content) if copy["end"] > end]) == 2, "the renewal")
+    site = after_sleeping_until(cluster, node, end + 1)
+    site.until(lambda: len(site.copies(content)) == 2, "the end of the old deals")
+
+
+def upkeep_needs_neither_a_budget_nor_shown_words(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        cluster.options.remove("--no-catalog")
+        cluster.members.append(node := cluster.node("node", first_start=["--budget", "none"]).restart())
+        cluster.control.post("/devnet/fund", {"address": node.api.post("/api/v1/wallets", {"name": "default"})["addr"], "amount": "1000FIL"})
+        site = site_of(cluster, node.api)
+        site.close_bucket(content := site.add("first", copies=2))
+        site.await_safe(content)
+        check_repairs_and_renews(cluster, node.restart(), content)
+        check("seed-not-shown" in [each["code"] for each in node.api.get("/api/v1/conditions")["items"]], "the words were shown")
+
+        words = seed_words(node.api)
+        lose(cluster)
+        recover(cluster, words, "--data", folder / "new", "--private-providers")
+        weir((node := start_recovered(cluster, "new")).api, "resume")
+        check_repairs_and_renews(cluster, node, content)
+
+
 def a_cluster_follows_its_policy(folder: pathlib.Path) -> None:
     with real_network(folder) as cluster:
         site = site_of(cluster, cluster.add().api)
@@ -72,4 +109,5 @@ def warm_copies_wait_for_their_own_budget(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([market_deals_wait_for_a_budget_once, a_cluster_follows_its_policy, warm_copies_wait_for_their_own_budget])
+    run_tests([market_deals_wait_for_a_budget_once, upkeep_needs_neither_a_budget_nor_shown_words, a_cluster_follows_its_policy,
+               warm_copies_wait_for_their_own_budget])
