@@ -10,6 +10,7 @@
 #include "actors/filecoin/wallet/seed_manager.hpp"
 #include "actors/filecoin/wallet/wallet.hpp"
 #include "actors/model/deals/secret_text.hpp"
+#include "actors/model/encryption/seed_words.hpp"
 #include "storage/ethereum/transaction.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -130,10 +131,10 @@ void wallet_service::on_event(const event& e) {
     tracker_.recheck_landed();
   else if (e.kind == event_kind::instance_created)
     funder_.on_instance_created(e.subject);
-  else if (e.kind == event_kind::archive_changed)
-    mark(seed_item);
-  else
+  else if (e.kind != event_kind::archive_changed)
     reservations_.refresh(deal_uuid{e.subject});
+  else if (e.subject != new_seed_subject) // its own announcement would cause the next one
+    mark(seed_item);
 }
 
 void wallet_service::on_tick(epoch) {
