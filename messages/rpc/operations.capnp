@@ -7237,6 +7237,7 @@ struct WalletsRestoreResult @0xb112df87898372f2 {
 
 struct WalletsSeedShowRequest @0x8f9a8be4696a73ac {
   yes @0 :Bool; # Confirms that the secret may be shown.
+  preview @1 :Bool; # The words do not count as shown yet.
 }
 
 struct WalletsSendRequest @0xfcc9f54c396a85e6 {

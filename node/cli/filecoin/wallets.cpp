@@ -72,6 +72,16 @@ api_output as_secret(const char* pattern) {
   };
 }
 
+/// The words count as shown only after they were written out.
+result<int> show_seed_words(context& c, const api_request& request) {
+  auto preview = request;
+  member_at(preview.body, "preview") = json::scalar(true);
+  WEIR_TRY(const int status, as_secret("{words}")(c, preview));
+  if (status == 0 && c.out().flush())
+    WEIR_CHECK(request.send(c));
+  return status;
+}
+
 void print_seed(context& c, const json::value& seed) {
   c.line(fill("seed {id}, path {path}, the next index is {next}", seed));
   for (const auto& a : seed["notFromSeed"].items)
@@ -114,7 +124,7 @@ std::vector<command> wallet_commands() {
       api_command("wallet default WALLET", "wallets.default", "savings", as_line("{addr}")),
       api_command("wallet seed", "wallets.seed", "", with_printer(print_seed))
           .with_summary("Show the seed's id, and the addresses that it does not cover."),
-      api_command("wallet seed show", "wallets.seed.show", "--yes", as_secret("{words}")),
+      api_command("wallet seed show", "wallets.seed.show", "--yes", show_seed_words),
       api_command("wallet restore", "wallets.restore words", "--addresses 3 < words", restore_wallet)
           .with_summary("Restore addresses from the seed words on standard input."),
       {"wallet balance [WALLET]", "Show the balance of an address, or of the default address.", "", balance},

@@ -52,10 +52,21 @@ struct confirmation {
   }
 };
 
-task<seed_with_words> show_words(const context& c, const confirmation& q) {
-  WEIR_CO_CHECK(q.check());
+struct show_request {
+  confirmation confirmed;
+  bool is_preview = false;
+  void describe(schema::builder& f) {
+    confirmed.describe(f);
+    f("preview", is_preview, "The words do not count as shown yet.");
+  }
+};
+
+task<seed_with_words> show_words(const context& c, const show_request& q) {
+  WEIR_CO_CHECK(q.confirmed.check());
   WEIR_AWAIT(const auto shown, c.ask(show_seed{true}));
-  WEIR_AWAIT_RESULT(std::ignore, c.ask(note_seed_shown{shown.id})); // the words are shown even on a full disk
+  if (!q.is_preview) { // the words are shown even on a full disk
+    WEIR_AWAIT_RESULT(std::ignore, c.ask(note_seed_shown{shown.id}));
+  }
   co_return seed_with_words{{shown}};
 }
 

@@ -1,12 +1,13 @@
 #!/usr/bin/env python3
 """A node that encrypts creates its seed, and relies on no encrypted copy until the words have been shown."""
 import pathlib
+import subprocess
 
 from support.checks import same
 from support.clients.ffs_tenant import COLD, Tenant
 from support.cluster.fixture import Cluster
 from support.contents.encryption import add, close_buckets, content_of, piece_of, secret, store
-from support.harness import Api, check, devnet_node, run_tests, weir, write_tree
+from support.harness import DEADLINE, WEIR, Api, check, devnet_node, run_tests, weir, write_tree
 from support.node.faults import event, refused
 from support.polling import eventually
 from support.recovery.steps import seed_words
@@ -79,7 +80,12 @@ def nothing_is_safe_or_offloaded_until_the_words_are_shown(folder: pathlib.Path)
         job = tenant.done(tenant.push(tenant.stage(secret("cold")), {**COLD, "cold": {"enabled": True, "encryption": "on"}}))
         check(REMEDY in str(job), f"{job}")
 
-        seed_words(api)
+        with open("/dev/full", "w") as full:
+            lost = subprocess.run([WEIR, "wallet", "seed", "show", "--yes", "--api", api.base], stdout=full, stderr=subprocess.PIPE,
+                                  timeout=DEADLINE, check=False)
+        same((lost.returncode, "seed-not-shown" in codes(api)), (1, True))
+
+        weir(api, "wallet", "seed", "show", "--yes")
         same(weir(api, "store", "held"), [])
         weir(api, "verify", "files", folder / "src")
         weir(api, "offload", content["id"])
