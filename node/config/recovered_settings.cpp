@@ -38,15 +38,20 @@ status apply_recovered_settings(const records::reader& state, node_options& opti
   if (!stored)
     return {};
   WEIR_TRY(const auto policy, cluster::stored_policy(state));
-  const auto configured = options.archive.limits;
+  auto configured = options.archive.limits;
   for (const auto& limit : stored->value.limits) {
     // A limit must not define a scheduler, which would get the wrong hot layer.
     const auto scheduler = scheduler_of_setting(limit.name);
-    if (!limit.is_inherited || configured.contains(limit.name) || (policy && scheduler.empty())
+    // A start that omits the budget must not lift the cap.
+    const bool is_last_budget = !limit.is_inherited && limit.name == "budget" && limit.value != "none";
+    if (!(limit.is_inherited || is_last_budget) || configured.contains(limit.name) || (policy && scheduler.empty())
         || (!scheduler.empty() && scheduler != default_scheduler && !options.schedulers.contains(scheduler)))
       continue;
     WEIR_CHECK(apply_setting(options, limit.name, limit.value));
-    spdlog::info("{} is {}, as before the recovery", limit.name, shown_setting(limit.name, limit.value));
+    if (is_last_budget)
+      configured.emplace(limit.name, limit.value);
+    spdlog::info("{} is {}, as before the {}", limit.name, shown_setting(limit.name, limit.value),
+                 is_last_budget ? "restart" : "recovery");
   }
   options.archive.limits = configured;
   return {};

@@ -15,7 +15,7 @@ namespace {
 result<transaction_builder> record_limits(const records::reader& state, const archive_context& archive) {
   transaction_builder t;
   WEIR_TRY(const auto found, state.find<archive_settings>(archive_settings::key));
-  if (!found || (!found->value.catalog && found->value.limits.empty()))
+  if (!found || (!found->value.catalog && !archive.has_safe_defaults && found->value.limits.empty()))
     return t;
   auto after = found->value;
   auto given = archive.options.limits;
