@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/encryption/seed_words.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 
@@ -240,10 +241,13 @@ result<run_safety> run_judge::judge(const collection_id& id, const std::string& 
   for (auto& each : candidates)
     each.recorded_at = recorded_at.at(first_equal_run(each.run));
   WEIR_CHECK(read_catalog());
+  WEIR_TRY(const auto unshown, find_unshown_words(state_, &archive_, {}));
   if (relies_on_vaults_)
     found.obstacle = "The node has no network, so only its vaults bring a run back.";
   else if (!catalog_.settings.catalog)
     found.obstacle = "The catalog is off, so the seed words bring back no run. Start the node once with --catalog.";
+  else if (unshown.any())
+    found.obstacle = unshown.message;
   else if (find_rival(catalog_.survey, catalog_.retrievable) != nullptr)
     found.obstacle = "A recovery may take the history of another node.";
   if (!found.obstacle.empty())

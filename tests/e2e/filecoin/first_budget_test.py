@@ -6,7 +6,7 @@ from collections.abc import Iterator
 
 from support.checks import same
 from support.cluster.fixture import Cluster, Member
-from support.harness import Api, check, run_tests, weir
+from support.harness import Api, check, run_tests, weir, write_tree
 from support.polling import eventually
 from support.recovery.steps import advance_to, lose, recover, seed_words, start_recovered
 from support.values import Json
@@ -74,7 +74,7 @@ def upkeep_needs_neither_a_budget_nor_shown_words(folder: pathlib.Path) -> None:
     with real_network(folder) as cluster:
         cluster.options.remove("--no-catalog")
         cluster.members.append(node := cluster.node("node", first_start=["--budget", "none"]).restart())
-        cluster.control.post("/devnet/fund", {"address": node.api.post("/api/v1/wallets", {"name": "default"})["addr"], "amount": "1000FIL"})
+        cluster.control.post("/devnet/fund", {"address": node.api.post("/api/v1/wallets", {"name": "default"})["addr"], "amount": "900FIL"})
         site = site_of(cluster, node.api)
         site.close_bucket(content := site.add("first", copies=2))
         site.await_safe(content)
@@ -86,6 +86,27 @@ def upkeep_needs_neither_a_budget_nor_shown_words(folder: pathlib.Path) -> None:
         recover(cluster, words, "--data", folder / "new", "--private-providers")
         weir((node := start_recovered(cluster, "new")).api, "resume")
         check_repairs_and_renews(cluster, node, content)
+
+
+def a_cap_stays_until_it_is_lifted(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        node = cluster.node("node")
+        for options, cap in ((["--budget", "1FIL/1d"], "1 FIL/2880epochs"), ([], "1 FIL/2880epochs"), ([], "1 FIL/2880epochs"),
+                             (["--budget", "none"], "none"), ([], "none")):
+            node.first_start = options
+            same(node.restart().api.get("/api/v1/node")["config"]["budget"], cap)
+            node.stop()
+
+
+def no_run_is_safe_before_the_words_are_shown(folder: pathlib.Path) -> None:
+    write_tree(folder / "src", {"thesis": b"only here"})
+    with real_network(folder) as cluster:
+        cluster.options.remove("--no-catalog")
+        api = cluster.node("node").restart().api
+        weir(api, "backup", folder / "src")
+        eventually(lambda: "No run is safe. The seed words were never shown" in weir(api, "status", "src", json_lines=False), "the headline")
+        seed_words(api)
+        same(api.get("/api/v1/collections/src")["runs"]["obstacle"], "")
 
 
 def a_cluster_follows_its_policy(folder: pathlib.Path) -> None:
@@ -109,5 +130,5 @@ def warm_copies_wait_for_their_own_budget(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([market_deals_wait_for_a_budget_once, upkeep_needs_neither_a_budget_nor_shown_words, a_cluster_follows_its_policy,
-               warm_copies_wait_for_their_own_budget])
+    run_tests([market_deals_wait_for_a_budget_once, upkeep_needs_neither_a_budget_nor_shown_words, a_cap_stays_until_it_is_lifted,
+               no_run_is_safe_before_the_words_are_shown, a_cluster_follows_its_policy, warm_copies_wait_for_their_own_budget])
