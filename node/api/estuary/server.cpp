@@ -36,6 +36,11 @@ std::optional<caller> authenticate(const request& r, access needed) {
   return std::nullopt;
 }
 
+bool is_admitted_without_token(http::request sent, const services& node) {
+  sent.fields.remove("authorization");
+  return admit(sent, node, node.rules, allow::reader).ok();
+}
+
 /// Returns false when it has refused the request. A web page of another origin needs a token even for public data,
 /// because the listener may be a private one.
 bool admit_request(request& r, access needed) {
@@ -43,9 +48,8 @@ bool admit_request(request& r, access needed) {
   if (needed.needs == access::role::anyone) {
     const bool shows_data = sent.path.starts_with("/public/") || sent.path.starts_with("/retrieval-candidates/")
                             || sent.path.starts_with("/net/");
-    // Without the setting they are open only to a caller who needs no token for the rest of the API either.
     const auto& setting = r.node->options.estuary_public;
-    const bool is_public = setting ? *setting : admit(sent, *r.node, r.node->rules, allow::reader).ok();
+    const bool is_public = setting ? *setting : is_admitted_without_token(sent, *r.node);
     const bool is_open = is_public && http::check_guard({.any_host = true}, sent);
     return !shows_data || is_open || authenticate(r, level::any_key);
   }
