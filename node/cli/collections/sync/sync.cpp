@@ -166,7 +166,8 @@ public:
       return;
     const auto prefix = target_.folder + datasets::escape_name(inside) + "/";
     for (auto path = sink_.next_path(prefix, {}); path && !path->empty(); path = sink_.next_path(prefix, *path))
-      of_nodes_.add(*path);
+      if (!path->ends_with('/'))
+        of_nodes_.add(*path);
   }
 
   void on_planned(const run_notes& notes) override {
