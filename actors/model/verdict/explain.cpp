@@ -185,7 +185,7 @@ void explain_deals(explanation& e, piece_explanation& p, bool kept, epoch now) {
   else if (missing > 0 && p.piece.problem.code == errc::needs_approval)
     e.next = "The deals are made once the operator has run `weir piece approve " + p.piece.cid.text() + "`.";
   else if (missing > 0 && p.piece.problem.code == errc::over_budget)
-    e.next = "The deals are made when the budget has room again, or after it is set or raised.";
+    e.next = "The deals are made when the budget has room again, or after `--budget` or `weir warm budget` raises it.";
   else if (missing > 0)
     e.next = count_of(missing, "more provider") + " must be found. "
              + (e.content.terms.own && !e.content.terms.round.starts_with(datasets::replication_round)
