@@ -179,15 +179,15 @@ def the_balancer_never_goes_from_tls_to_plain(folder: pathlib.Path) -> None:
 def doctor_warns_of_a_tokenless_node_on_a_real_network(folder: pathlib.Path) -> None:
     def access_of(name: str, chain: str, *options: str) -> list[str]:
         with started(folder, name, "node", *LISTENERS, "--chain", chain, *options) as node:
-            api = As(Api(node["api"]), (folder / name / "admin-token").read_text().strip()) if options else Api(node["api"])
+            api = As(Api(node["api"]), (folder / name / "admin-token").read_text().strip()) if name == "closed" else Api(node["api"])
             eventually(lambda: api.get("/api/v1/node")["network"] != "none", "the name of the network")
             return [one["status"] for one in api.get("/api/v1/doctor")["checks"] if one["name"] == "access"]
 
     # The stub gives the devnet another name, so that a node takes it for a real network.
     renamed = {"StateNetworkName": {"result": "testnet"}}
     with started(folder, "devnet", "devnet") as devnet, stubs.proxy(devnet["rpc"], renamed) as real:
-        same(access_of("open", real), ["warning"])
-        same(access_of("closed", real, "--require-token"), ["ok"])
+        same(access_of("open", real, "--no-require-token"), ["warning"])
+        same(access_of("closed", real), ["ok"])
         same(access_of("simulated", devnet["rpc"]), [])
 
 

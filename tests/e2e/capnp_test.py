@@ -312,7 +312,7 @@ def tokens_of_an_auth_server_work_until_they_are_revoked(folder):
     try:
         check(server.wait_ready(), server.tail())
         with devnet_node(folder, "--auth-url", server.addresses["api"]) as (node, api, _):
-            finish(use(Client(node), api, Api(server.addresses["api"])))
+            finish(use(Client(node), api, As(Api(server.addresses["api"]), (folder / "auth/admin-token").read_text().strip())))
     finally:
         server.kill()
 

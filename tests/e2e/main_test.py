@@ -223,7 +223,7 @@ def a_chain_that_is_not_up_yet_is_not_taken_for_none(folder):
         nobody.bind(("127.0.0.1", 0))
         chain = f"http://127.0.0.1:{nobody.getsockname()[1]}/rpc/v1"
         node = Process("node", data, ["node", "--data", data, "--api", "127.0.0.1:0", "--gateway", "127.0.0.1:0",
-                                      "--pieces", "127.0.0.1:0", "--chain", chain])
+                                      "--pieces", "127.0.0.1:0", "--chain", chain, "--no-require-token"])
         node.start()
         try:
             check(node.wait_ready(), node.tail())

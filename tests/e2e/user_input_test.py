@@ -138,7 +138,7 @@ def no_error_repeats_a_secret_in_the_wrong_place(folder):
 def typed_values_reach_the_node(folder):
     (folder / "weir.toml").write_bytes("ffs-first-funds = 1\r\n".encode("utf-16"))
     with devnet_node(folder, "--config", folder / "weir.toml") as (node, api, _watch):
-        check("1 attoFIL" in node.log.read_text(), "no warning about an amount without a unit")
+        check("1 attoFIL" in str(api.get("/api/v1/conditions")), "no condition about an amount without a unit")
         (folder / "file").write_text("x")
         weir(None, "car", "create", folder / "file", "--profile", "unixfs-v0-2015", "-o", folder / "file.car")
         old = weir(api, "dag", "import", folder / "file.car")[0]["cid"]

@@ -96,19 +96,25 @@ struct authorization : testing::Test {
     foreign = token_from("/ffs/instances", R"({"name":"theirs"})");
   }
 
+  static constexpr const char* alice = R"({"name":"alice","password":"correct horse"})";
+
+  credential new_cookie() {
+    const auto signed_in = node->post("/session", json::object({{"token", token_from("/login", alice)}}).dump());
+    const std::string cookie{signed_in.fields.get("set-cookie").value_or("")};
+    const auto pair = cookie.substr(0, cookie.find(';'));
+    return {"a session cookie", 'u', pair.substr(pair.find('=') + 1), credential::form::cookie,
+            pair.substr(0, pair.find('='))};
+  }
+
   void add_users() {
-    const std::string alice = R"({"name":"alice","password":"correct horse"})";
     const auto key = token_from("/users", alice), session = token_from("/login", alice);
-    const auto cookie = std::string{
-        node->post("/session", json::object({{"token", session}}).dump()).fields.get("set-cookie").value_or("")};
     admin = token_from("/tokens", R"({"name":"boss","admin":true})");
     credentials.insert(
         credentials.end(),
         {{"a plain token", 'u', token_from("/tokens", R"({"name":"user"})")},
          {"a user key", 'u', key},
          {"a session", 'u', session},
-         {"a session cookie", 'u', cookie.substr(0, cookie.find(';')).substr(cookie.find('=') + 1),
-          credential::form::cookie, cookie.substr(0, cookie.find('='))},
+         new_cookie(),
          {"a user key as a password", 'u', key, credential::form::basic},
          {"a read key", 'k', token_from("/users/alice/keys", R"({"level":"read"})")},
          {"an upload key", 'p', token_from("/users/alice/keys", R"({"level":"upload"})")},

@@ -215,7 +215,9 @@ private:
                       : verb == "GET" || verb == "HEAD" ? ""
                       : is_pin_object                   ? R"({"cid": "bafkqaaa"})"
                                                         : "{}";
-    const auto got = fixture_.node->call(verb, target, body, fields_for(who, verb, target), front_.listener);
+    const bool ends_cookie = what == "DELETE /api/v1/session" && who.sent_as == credential::form::cookie;
+    const auto fields = fields_for(ends_cookie ? fixture_.new_cookie() : who, verb, target);
+    const auto got = fixture_.node->call(verb, target, body, fields, front_.listener);
     last_body_ = std::to_string(got.status) + " " + got.body.substr(0, 300);
     auto says = [&got](const char* text) { return got.body.find(text) != std::string::npos; };
     if (got.status == 401 && !says("invalid address in request body")) // Estuary's status for that mistake

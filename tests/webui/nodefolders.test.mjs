@@ -142,5 +142,5 @@ inBrowser('a folder job takes excludes and deletions, and an edit keeps them', a
   await press('Save')
   await page.waitForSelector('tr:has-text("watch"):has-text("Every")')
   const job = await api('GET', '/queue/jobs/watch')
-  assert.deepEqual([job.exclude, job.delete, job.links], [['*.tmp', 'cache/'], true, false])
+  assert.deepEqual([job.exclude, job.delete, job.excludeCaches], [['*.tmp', 'cache/'], true, false])
 })

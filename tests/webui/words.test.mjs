@@ -204,7 +204,7 @@ test('how near a limit is: the nearest first, over it too, none where there is n
   assert.equal(found[1].exact, '2.4 FIL of 3 FIL')
   assert.deepEqual(limitsOf({ bytes: 0, jobs: 0, spend: '0' }, limits), [])
   assert.ok(isNear(limits, { bytes: 0, jobs: 8, spend: '0' }) && !isNear(limits, { bytes: 0, jobs: 7, spend: '0' }) && !isNear(limits, undefined))
-  assert.deepEqual(limitFlags({ ...limits, bytes: 0, spend: '20000000000' }, limits), { bytes: '0', spend: '20nanoFIL' })
+  assert.deepEqual(limitFlags({ ...limits, bytes: 0, spend: '20000000000' }, limits), { bytes: '0B', spend: '20nanoFIL' })
 })
 
 test('red is for what is lost, amber for what waits on somebody', async () => {

@@ -129,8 +129,8 @@ def a_member_takes_its_own_token_along(folder: pathlib.Path) -> None:
 
 def the_doctor_names_the_setting_for_public_routes(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, chain=False) as cluster:
-        api = (node := cluster.node("node", "--tls-in-front").restart()).api
-        check("totalUsers" in api.get("/public/stats"), "the default has changed")
+        api = (node := cluster.node("node", "--tls-in-front", "--estuary-public", "open").restart()).api
+        check("totalUsers" in api.get("/public/stats"), "the routes are closed")
         operator = As(api, (node.folder / "admin-token").read_text().strip())
         (found,) = (each for each in operator.get("/api/v1/doctor")["checks"] if each["name"] == "public-routes")
         check(found["status"] == "warning" and "estuary-public" in found["fix"], found)

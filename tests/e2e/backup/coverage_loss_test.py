@@ -45,7 +45,7 @@ class Backup:
         (self.source / name).symlink_to(self.folder / name)
 
     def prune(self) -> Json:
-        weir(self.node.api, "collection", "set", "home", "--keep-last", "1")
+        weir(self.node.api, "collection", "set", "home", "--keep-last", "1", "--keep-within", "0", "--keep-monthly", "0", "--keep-yearly", "0")
         return self.node.api.post("/api/v1/collections/home/prune", {})
 
 

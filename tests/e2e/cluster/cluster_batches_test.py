@@ -72,7 +72,7 @@ def a_batch_has_one_record_for_each_member_and_shows_each_content(folder: pathli
 
 
 def removed_contents_leave_their_batch_and_every_disk(folder: pathlib.Path) -> None:
-    with cluster(folder, 3, *QUICK) as c:
+    with cluster(folder, 3, *QUICK, "--no-versions") as c:
         a, _, late = c.members
         batch = store_batch(a, folder)
         eventually_strict(lambda: len(a.holders(CIDS["file-0"])) == 3, "all have it")
@@ -112,7 +112,7 @@ def a_lost_content_does_not_stop_the_copying_of_its_batch(folder: pathlib.Path) 
 
 
 def a_split_batch_keeps_the_replicas_of_what_is_not_packed(folder: pathlib.Path) -> None:
-    with cluster(folder, 3, *QUICK, "--replication", 2, "--bucket-size", "29kB") as c:
+    with cluster(folder, 3, *QUICK, "--replication", 2, "--bucket-size", "29kB", "--no-encrypt") as c:
         a, b, _ = c.members
         write_tree(folder / "files", FILES)
         weir(b.api, "sync", folder / "files", "files", json_lines=False)

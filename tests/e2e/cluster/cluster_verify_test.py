@@ -96,7 +96,7 @@ def a_scrub_repairs_pins_contents_and_pieces(folder: pathlib.Path) -> None:
         a("bucket", "create", "b", "--count", 1)
         (folder / "file").write_bytes(block_of(3))
         a("add", folder / "file", "--bucket", "b")
-        eventually_strict(lambda: [path.suffix for path in files_with(b, block_of(3))] == [".piece"],
+        eventually_strict(lambda: [path.suffix for path in files_with(b, block_of(3))] == [".plain"],
                           "the piece has replaced the blocks")
         for seed in (1, 2, 3):
             damage(b, block_of(seed))

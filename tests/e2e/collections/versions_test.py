@@ -197,7 +197,7 @@ def a_rule_is_applied_when_it_becomes_due(folder: pathlib.Path) -> None:
 
 
 def pruning_continues_after_a_crash(folder: pathlib.Path) -> None:
-    with user_on_node(folder) as (node, ann):
+    with user_on_node(folder, "--no-versions") as (node, ann):
         files = Files(ann.api, versions=True)
         content = files.put("seed", b"shared")["content"]
         entries = [{"path": f"f{number}", "content": content} for number in range(600)]
@@ -221,7 +221,7 @@ def a_file_becomes_a_folder_and_back(folder: pathlib.Path) -> None:
         files.put("a", b"again", "&displace=1")
         same((files.paths(recursive=1), files.history("a")), (["a", "link"], [b"again", None, b"file"]))
         weir(api, "queue", "set", "inbox", "--kind", "folder", "--source", folder / "tree", "--target", "files")
-        eventually(lambda: files.paths(recursive=1) == ["a/b/c", "link"], "the folder job to replace the file")
+        eventually(lambda: files.paths(recursive=1) == ["a/", "a/b/", "a/b/c", "link"], "the folder job to replace the file")
 
 
 def a_collection_has_its_own_copies_and_starts_from_the_default(folder: pathlib.Path) -> None:
@@ -240,7 +240,7 @@ def a_collection_has_its_own_copies_and_starts_from_the_default(folder: pathlib.
 
 
 def a_new_leader_applies_the_rules(folder: pathlib.Path) -> None:
-    with Cluster(folder, 3, chain=False) as cluster:
+    with Cluster(folder, 3, "--no-versions", chain=False) as cluster:
         follower = cluster.followers()[0]
         files = Files(follower.api, versions=True)
         for body in (b"1", b"2", b"3"):

@@ -216,7 +216,7 @@ def a_chain_without_a_name_is_a_real_network(folder: pathlib.Path) -> None:
 
         with serving(handle) as endpoint:
             rig.cluster.options = []
-            rig.node = rig.cluster.node("node", "--chain", endpoint + "/rpc/v1").restart()
+            rig.node = rig.cluster.node("node", "--chain", endpoint + "/rpc/v1", "--no-require-token").restart()
             known = eventually(lambda: list(rig.api.everything("/api/v1/providers")), "the providers")
             check(not any(each["reachable"] for each in known), "the node called a provider on a private address")
 

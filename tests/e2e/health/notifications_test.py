@@ -20,6 +20,7 @@ def start_with_desktop(rig: Rig, *options: object) -> Desktop:
     desktop = Desktop(rig.folder)
     rig.node = rig.cluster.node("node", *rig.options("node"), "--notify-desktop", *options, environment={"PATH": desktop.path}).restart()
     rig.api.post("/api/v1/wallets", {"name": "default"})
+    rig.node.show_words()
     return desktop
 
 

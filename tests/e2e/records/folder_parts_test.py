@@ -143,7 +143,7 @@ def the_configuration_of_init_creates_no_node(folder: pathlib.Path) -> None:
     (data / "lost+found").mkdir(parents=True)
     service.check_refusal("weir init")
     Node(folder, "--config", config, "--data", f"{data}/").check_refusal("weir init")
-    config.write_text(f'data = "{data}"\n')
+    config.write_text(f'data = "{data}"\nrequire-token = false\n')
     with service as api:
         check_readable(api, api.upload("tree", FILES))
 

@@ -140,14 +140,11 @@ def nine_tenths_cost_one_piece_and_a_large_file_is_split(folder: pathlib.Path) -
         check(read_from_provider(api, large) == secret("large", 3_300_000), "the file differs")
 
 
-def a_bucket_waits_for_a_seed_and_is_never_packed_plain(folder: pathlib.Path) -> None:
+def one_upload_is_encrypted_on_a_node_that_does_not_encrypt(folder: pathlib.Path) -> None:
     with Cluster(folder, 1, "--no-encrypt", "--no-catalog", chain=False) as cluster:
         api = cluster.members[0].api
         content = add(api, "early", encryption="on")
         close_buckets(api, [content])
-        bucket = f"/api/v1/buckets/{content_of(api, content)['bucket']}"
-        eventually(lambda: "weir wallet new" in api.get(bucket)["problem"]["message"], "the bucket's problem")
-        weir(api, "wallet", "new")
         eventually(lambda: content_of(api, content)["placements"], "the piece")
         check(piece_of(api, content)["encrypted"], "the piece is plain")
 
@@ -274,7 +271,7 @@ def a_cluster_encrypts_through_a_follower_and_under_a_new_leader(folder: pathlib
 if __name__ == "__main__":
     run_tests([every_way_in_is_encrypted_and_age_opens_the_piece, the_nearest_choice_decides_and_the_kinds_never_mix,
                the_setting_is_kept_and_covers_what_already_waits, nine_tenths_cost_one_piece_and_a_large_file_is_split,
-               a_bucket_waits_for_a_seed_and_is_never_packed_plain, a_crash_before_the_record_leaves_no_files,
+               one_upload_is_encrypted_on_a_node_that_does_not_encrypt, a_crash_before_the_record_leaves_no_files,
                the_new_seed_opens_what_the_old_one_encrypted, a_tenant_cannot_make_deals_for_the_encrypted_data_of_others,
                reencrypt_shows_the_cost_and_then_moves_the_data,
                a_cluster_encrypts_through_a_follower_and_under_a_new_leader])

@@ -23,6 +23,7 @@ class Stored(Days):
     def __init__(self, cluster: Cluster, *options: object) -> None:
         self.chain = ContractProxy(cluster)
         super().__init__(cluster, cluster.node("node", *WARM, *options).restart())
+        self.node.show_words()
         self.content = self.site.add("kept")
         self.store_waiting_data()
         Files(self.node.api, copies=2).put("old", data_of("old"))

@@ -84,7 +84,7 @@ class Process:
         self.arguments = [str(WEIR), *map(str, arguments)]
         deciding = {"--devnet", "--chain", "--require-token", "--no-require-token", "--tls-in-front"}
         if not as_typed and self.arguments[1:2] == ["node"] and "--data" in self.arguments and deciding.isdisjoint(self.arguments):
-            self.arguments.append("--no-require-token")
+            self.arguments.insert(self.arguments.index("--data") + 2, "--no-require-token")
         self.environment = dict(os.environ, **(environment or {}))
         self.log = folder.parent / f"{folder.name}.log"
         self.child = None

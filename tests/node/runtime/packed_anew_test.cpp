@@ -19,7 +19,7 @@ struct packed_anew : testing::Test {
 
   void pack() {
     test::running_node node{folder / "data"};
-    node.post("/buckets", R"({"name":"b","maxCount":1})");
+    node.post("/buckets", R"({"name":"b","maxCount":1,"encryption":"off"})");
     std::ofstream{folder / "one"} << "one";
     std::ostringstream out, err;
     ASSERT_EQ(cli::run({"add", folder / "one", "--bucket", "b", "--wait", "packed", "--json", "--api", node.url("api")},

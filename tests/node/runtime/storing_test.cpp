@@ -259,7 +259,7 @@ struct with_a_piece : against_a_node {
   weir::test::temp_dir source; ///< nothing in the node's own folder is stored
 
   with_a_piece() {
-    node.post("/buckets", R"({"name":"b","maxCount":4})");
+    node.post("/buckets", R"({"name":"b","maxCount":4,"encryption":"off"})"); // only plain data has proofs
     auto into = R"(,"bucket":"b")";
     for (auto name : {"one", "two", "three"})
       ids.push_back(

@@ -51,6 +51,8 @@ struct sampler {
 template <class R>
 R sample(std::uint64_t seed = 1) {
   R record;
+  if constexpr (requires { record.unused_links; }) // the recorded samples began with these off
+    record.unused_links = record.unused_folders = false;
   sampler fill{seed};
   R::fields(record, fill);
   return record;

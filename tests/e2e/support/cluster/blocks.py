@@ -19,7 +19,7 @@ def files_with(member: Member, data: bytes) -> list[pathlib.Path]:
         except FileNotFoundError:
             return False
     folder = member.process.folder
-    return [path for path in (*folder.glob("blocks/*/*.data"), *folder.glob("pieces/*.piece")) if has(path)]
+    return [path for path in (*folder.glob("blocks/*/*.data"), *folder.glob("pieces/*.piece"), *folder.glob("pieces/*.plain")) if has(path)]
 
 
 def damage(member: Member, data: bytes) -> None:

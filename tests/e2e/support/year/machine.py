@@ -43,8 +43,8 @@ class Machine:
                         "--keep-free", "none", "--set", "private-providers=true", *FREE_PORTS, *options)
 
     def recover(self, words: str) -> Json:
-        return self.run("recover", "--chain", self.network.rpc, "--private-providers", "--set", "require-token=true", *FREE_PORTS,
-                        typed=words)
+        return self.run("recover", "--chain", self.network.rpc, "--private-providers", "--set", "heartbeat=none", "--set", "alert-url=none",
+                        *FREE_PORTS, typed=words)
 
     def get(self, path: str) -> Json:
         return get_unchecked(self.api, f"/api/v1{path}")
