@@ -78,6 +78,8 @@ std::int64_t number_of(capnp::DynamicValue::Reader from) {
 bool is_given(capnp::DynamicStruct::Reader from, wire_member member, const schema::field& f, const void* object) {
   if (is_plain_number(*f.of))
     return number_of(from.get(member)) != f.of->get(f.member(object));
+  if (member.getType().isBool()) // a switch that has become optional; see the generator
+    return from.get(member).as<bool>();
   const bool is_empty_text =
       f.of->item == nullptr && member.getType().isText() && from.get(member).as<capnp::Text>().size() == 0;
   return from.has(member) && !is_empty_text;
@@ -116,9 +118,10 @@ status read_member(capnp::DynamicValue::Reader from, const schema::field& f, con
     return read_object(from.as<capnp::DynamicStruct>(), of, into);
   if (of.is == value_kind::list || of.is == value_kind::map)
     return read_items(from.as<capnp::DynamicList>(), f, of, into);
-  if (of.is == value_kind::optional)
-    return read_member(is_plain_number(*of.item) ? from.as<capnp::DynamicStruct>().get("value") : from, f, *of.item,
-                       of.append(into));
+  if (of.is == value_kind::optional) {
+    const bool is_wrapped = is_plain_number(*of.item) && from.getType() == capnp::DynamicValue::STRUCT;
+    return read_member(is_wrapped ? from.as<capnp::DynamicStruct>().get("value") : from, f, *of.item, of.append(into));
+  }
   const std::string_view text{from.as<capnp::Text>().begin(), from.as<capnp::Text>().size()};
   if (!is_utf8(text))
     return schema::invalid_field(f, {}, "must be UTF-8 text.");
