@@ -38,6 +38,7 @@ std::optional<caller> authenticate(const request& r, access needed) {
 
 bool is_admitted_without_token(http::request sent, const services& node) {
   sent.fields.remove("authorization");
+  sent.fields.remove("cookie");
   return admit(sent, node, node.rules, allow::reader).ok();
 }
 
