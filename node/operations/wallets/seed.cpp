@@ -57,7 +57,7 @@ struct show_request {
   bool is_preview = false;
   void describe(schema::builder& f) {
     confirmed.describe(f);
-    f("preview", is_preview, "The words do not count as shown yet.");
+    f("preview", is_preview, "The words do not count as shown yet.").since(10);
   }
 };
 
