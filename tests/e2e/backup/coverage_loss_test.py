@@ -45,13 +45,14 @@ class Backup:
         (self.source / name).symlink_to(self.folder / name)
 
     def prune(self) -> Json:
-        weir(self.node.api, "collection", "set", "home", "--keep-last", "1", "--keep-within", "0", "--keep-monthly", "0", "--keep-yearly", "0")
+        weir(self.node.api, "collection", "set", "home", "--keep-last", "1",
+             "--keep-within", "0", "--keep-monthly", "0", "--keep-yearly", "0")
         return self.node.api.post("/api/v1/collections/home/prune", {})
 
 
 @contextlib.contextmanager
-def backup_in(folder: pathlib.Path) -> Iterator[Backup]:
-    with Cluster(folder, 0, chain=False) as cluster:
+def backup_in(folder: pathlib.Path, *options: str) -> Iterator[Backup]:
+    with Cluster(folder, 0, *options, chain=False) as cluster:
         backup = Backup(folder, cluster.node("node").restart())
         same(backup.run(generation("first") | generation("photo", 3, "Pictures")), "")
         yield backup
@@ -71,7 +72,7 @@ def a_folder_that_became_a_link_warns_until_it_is_back(folder: pathlib.Path) -> 
 
 
 def the_run_before_the_first_loss_is_spared_until_it_is_acknowledged(folder: pathlib.Path) -> None:
-    with backup_in(folder) as b:
+    with backup_in(folder, "--no-catalog") as b:  # with it, these runs are also spared until a later one is safe
         check("overwritten 30 of 33 files" in b.run(generation("encrypted")), b.warning())
         b.move_out("Pictures")
         message = b.run(generation("again"))

@@ -86,7 +86,7 @@ def sync_keeps_what_was_stored_at_the_path_of_a_data_folder(folder: pathlib.Path
         warning = cli(node, "sync", home, "home", "--delete").stderr
         check("share/node/keys.key" in warning and "weir forget" in warning, warning)
         left = {path for path in paths(node, "home") if path.startswith("share/")}
-        check(left == {"share/b", "share/node/keys.key"}, left)
+        check(left == {"share/", "share/b", "share/node/", "share/node/keys.key"}, left)
 
 
 def jobs_and_data_sets_leave_out_a_data_folder(folder: pathlib.Path) -> None:

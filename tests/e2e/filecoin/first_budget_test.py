@@ -104,7 +104,7 @@ def no_run_is_safe_before_the_words_are_shown(folder: pathlib.Path) -> None:
         cluster.options.remove("--no-catalog")
         api = cluster.node("node").restart().api
         weir(api, "backup", folder / "src")
-        eventually(lambda: "No run is safe. The seed words were never shown" in weir(api, "status", "src", json_lines=False), "the headline")
+        eventually(lambda: "No run is safe. The seed words were never shown" in weir(api, "status", "src", json_lines=False), "the status")
         seed_words(api)
         same(api.get("/api/v1/collections/src")["runs"]["obstacle"], "")
 
