@@ -12,7 +12,7 @@ namespace weir::json {
 
 namespace {
 
-void sort_and_keep_last(std::vector<std::pair<std::string, value>>& members) {
+void sort_and_keep_last(std::vector<member>& members) {
   std::stable_sort(members.begin(), members.end(), [](const auto& a, const auto& b) { return a.first < b.first; });
   auto kept =
       std::unique(members.rbegin(), members.rend(), [](const auto& a, const auto& b) { return a.first == b.first; });

@@ -16,13 +16,15 @@ namespace weir::json {
 inline constexpr std::size_t max_depth = 64;
 inline constexpr std::size_t max_text = 16 << 20;
 
+struct member;
+
 struct value {
   enum class kind : std::uint8_t { null, boolean, number, string, array, object };
   kind type = kind::null;
   bool flag = false;
   std::string text; ///< of a string; of a number, its digits as they came
   std::vector<value> items;
-  std::vector<std::pair<std::string, value>> members{}; // without the braces clang rejects the recursive type
+  std::vector<member> members;
 
   bool is_null() const { return type == kind::null; }
   bool is_string() const { return type == kind::string; }
@@ -41,6 +43,12 @@ struct value {
 
   /// Compact JSON again.
   std::string dump() const;
+};
+
+/// A name and its value. It is no std::pair, because that needs `value` to be complete.
+struct member {
+  std::string first;
+  value second;
 };
 
 /// The whole text is one JSON value; errc::malformed says where it is not,

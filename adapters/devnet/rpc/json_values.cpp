@@ -148,7 +148,7 @@ const std::vector<json::value>& read_array(const json::value& j) {
   return j.items;
 }
 
-const std::vector<std::pair<std::string, json::value>>& read_object(const json::value& j) {
+const std::vector<json::member>& read_object(const json::value& j) {
   if (!j.is_null() && !j.is_object())
     throw rpc_failure{parse_error, "an object was expected, got " + j.dump()};
   return j.members;

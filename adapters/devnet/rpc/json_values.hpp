@@ -34,7 +34,7 @@ std::string show(const address& a);
 
 /// The items of an array, and the members of an object. Null has none, as in Go.
 const std::vector<json::value>& read_array(const json::value& j);
-const std::vector<std::pair<std::string, json::value>>& read_object(const json::value& j);
+const std::vector<json::member>& read_object(const json::value& j);
 /// A member that must be present. It may be null.
 const json::value& member(const json::value& j, const char* name);
 

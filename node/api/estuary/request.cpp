@@ -134,7 +134,7 @@ task<std::string> read_body(const request& r, std::size_t limit) {
 
 void set(json::value& object, std::string_view name, const json::literal& content) {
   std::erase_if(object.members, [&](const auto& member) { return member.first == name; });
-  object.members.emplace_back(name, content.take());
+  object.members.emplace_back(std::string{name}, content.take());
 }
 
 std::string time_text(unix_ms time) {

@@ -229,10 +229,10 @@ json::value struct_mapping::unknown_members(capnp::DynamicStruct::Reader from) c
       continue;
     if (m.wire.getIndex() >= known && !from.has(m.wire, capnp::HasMode::NON_DEFAULT)
         && !is_named_in_reset(from, m.wire)) {
-      found.members.emplace_back(m.field->name, json::value{});
+      found.members.emplace_back(std::string{m.field->name}, json::value{});
     } else if (m.wire_type.isStruct()) {
       if (auto inner = m.nested->unknown_members(from.get(m.wire).as<capnp::DynamicStruct>()); !inner.is_null())
-        found.members.emplace_back(m.field->name, std::move(inner));
+        found.members.emplace_back(std::string{m.field->name}, std::move(inner));
     }
   }
   if (!found.members.empty())

@@ -47,7 +47,7 @@ status add_member(value& object, std::string_view name, value member) {
   if (std::ranges::any_of(object.members, [&](const auto& m) { return m.first == name; }))
     return fail(errc::invalid_argument, "The config has this setting twice, in Weir's shape and in Powergate's.",
                 std::string{name});
-  object.members.emplace_back(name, std::move(member));
+  object.members.emplace_back(std::string{name}, std::move(member));
   return {};
 }
 
