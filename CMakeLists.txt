@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(weir VERSION 0.7.0 LANGUAGES C CXX ASM)
 
 include(CMakeDependentOption)
@@ -7,11 +7,13 @@ cmake_dependent_option(WEIR_BUILD_TESTS "Build the tests." ${PROJECT_IS_TOP_LEVE
 option(WEIR_INSTALL "Generate install rules." ${PROJECT_IS_TOP_LEVEL})
 
 list(APPEND CMAKE_MODULE_PATH "${CMAKE_CURRENT_SOURCE_DIR}/cmake")
-set(CMAKE_CXX_STANDARD 20)
+set(CMAKE_CXX_STANDARD 23)
 set(CMAKE_CXX_STANDARD_REQUIRED ON)
 set(CMAKE_CXX_EXTENSIONS OFF)
+set(CMAKE_CXX_SCAN_FOR_MODULES OFF) # no source has modules, and a scan would preprocess each one again
 set(CMAKE_RUNTIME_OUTPUT_DIRECTORY "${PROJECT_BINARY_DIR}")
 
+include(WeirToolchain)
 include(WeirOptions)
 include(WeirRoom)
 

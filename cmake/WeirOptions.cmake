@@ -28,11 +28,11 @@ if(WEIR_FUZZ) # optimised: executions are what counts; every file tells libFuzze
   add_compile_options(-fsanitize=fuzzer-no-link)
 endif()
 
-# Warnings are errors only on the tested toolchains: Clang 19 or GCC 12 with the libraries of Debian 12. A newer
+# Warnings are errors only on the tested toolchains: Clang 22 or GCC 16 with the libraries of Debian 12. A newer
 # compiler or library must not fail a user's build.
 cmake_host_system_information(RESULT _system QUERY DISTRIB_VERSION_CODENAME)
 set(_is_tested OFF)
-if("${_system} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^bookworm (Clang 19|GNU 12)\\.")
+if("${_system} ${CMAKE_CXX_COMPILER_ID} ${CMAKE_CXX_COMPILER_VERSION}" MATCHES "^bookworm (Clang 22|GNU 16)\\.")
   set(_is_tested ON)
 endif()
 option(WEIR_WERROR "treat warnings as errors" ${_is_tested})
@@ -43,9 +43,8 @@ add_compile_options(
 if(WEIR_FUZZ) # the release build enforces the warnings
   add_compile_options(-w)
 endif()
-# Clang 19 reports a deprecated function inside libstdc++ 12's std::stable_sort. A capture can be there only to keep
-# an object alive.
-add_compile_options("$<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-deprecated-declarations;-Wno-unused-lambda-capture>")
+# A capture can be there only to keep an object alive.
+add_compile_options($<$<COMPILE_LANG_AND_ID:CXX,Clang>:-Wno-unused-lambda-capture>)
 add_link_options(-fuse-ld=lld)
 
 # Cold code (all that hot_sources.txt leaves out) shares the precompiled header of -O1. GCC accepts that at -Og, where its

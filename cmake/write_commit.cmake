@@ -1,6 +1,6 @@
 # cmake -DSOURCE=FOLDER -DOUTPUT=FILE -P write_commit.cmake: writes the source file that defines weir::source_commit().
 # The file is rewritten only when the commit has changed, so other builds compile and link nothing.
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 
 set(commit "$Format:%H$") # git archive replaces this text: see .gitattributes
 if(NOT commit MATCHES "^[0-9a-f]+$")

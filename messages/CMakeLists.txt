@@ -1,7 +1,7 @@
 # weir_types: plain values, std only. weir_messages: the typed actor interfaces, and the log.
 weir_library(weir_types BATCH 24 FOLDERS types)
 target_include_directories(weir_types INTERFACE "$<BUILD_INTERFACE:${PROJECT_SOURCE_DIR}>")
-target_compile_features(weir_types INTERFACE cxx_std_20)
+target_compile_features(weir_types INTERFACE cxx_std_23)
 if(NOT WEIR_BUILD_NODE)
   return()
 endif()

@@ -82,8 +82,9 @@ if(TARGET weir)
   add_executable(weir_minimal ../node/main.cpp ../adapters/raft/unavailable/raft_log.cpp
     ../adapters/libp2p/quic/unavailable/endpoint.cpp)
   target_link_libraries(weir_minimal PRIVATE weir_node)
-  # The system's Python is an optimized build. One from a version manager may take twice as long.
-  find_program(WEIR_TEST_PYTHON python3 HINTS /usr/bin REQUIRED)
+  # The interpreter that .python-version chooses, without a version manager's wrapper, which would slow each start.
+  execute_process(COMMAND python3 -c "import sys; print(sys.executable, end='')" WORKING_DIRECTORY "${PROJECT_SOURCE_DIR}"
+    OUTPUT_VARIABLE WEIR_TEST_PYTHON COMMAND_ERROR_IS_FATAL ANY)
   file(GLOB e2e_tests CONFIGURE_DEPENDS e2e/*_test.py e2e/*/*_test.py)
   list(FILTER e2e_tests EXCLUDE REGEX "/(kill|ffs_kill|years)_test\\.py$") # `./dev test long` runs these in full
   foreach(program ${e2e_tests})

@@ -43,11 +43,11 @@ jobs:
           path: ${{ env.CCACHE_DIR }}
           key: ccache-${{ github.sha }}
           restore-keys: ccache-
-      - run: .ci/run
       - uses: mamba-org/setup-micromamba@v2
-        if: github.ref_type == 'tag'
         with:
           init-shell: none
+      - run: scripts/debian/install-toolchain.sh
+      - run: .ci/run
       - run: ./dev test package amd64 arm64
         if: github.ref_type == 'tag'
       - uses: actions/upload-artifact@v4

@@ -7,6 +7,8 @@ set -euo pipefail
 shopt -s inherit_errexit
 umask 022
 here=$(dirname "$(readlink -f "$0")")
+# shellcheck source=/dev/null
+source "$here/gcc-runtime.sh"
 build=$(realpath "$1")
 output=$(realpath "$2")
 machine=$(uname -m)
@@ -41,14 +43,12 @@ package_of() { # FILE
   echo "${owner%%:*}"
 }
 
-is_of_system() { [[ $1 == libc6 || $1 == libgcc-s1 ]]; } # PACKAGE
+is_of_system() { [[ $1 == */libgcc_s.so.1 ]] || { ! is_gcc_runtime "$1" && [ "$(package_of "$1")" = libc6 ]; }; } # LIBRARY
 
 bundle() { # LIBRARY
-  local package
-  package=$(package_of "$1")
-  ! is_of_system "$package" || return 0
+  ! is_of_system "$1" || return 0
   install -D -m 644 -t "$stage/lib/weir" "$sysroot$1"
-  packages+=("$package")
+  is_gcc_runtime "$1" || packages+=("$(package_of "$1")")
 }
 
 bundle_libraries_of() { # PROGRAM
@@ -56,17 +56,23 @@ bundle_libraries_of() { # PROGRAM
   for library in $(libraries_of "$1"); do bundle "$library"; done
 }
 
-# Debian 12's libstdc++ needs glibc 2.36 only for arc4random, which std::random_device uses. This lets it take the
-# function from libbsd where glibc lacks it.
+newest_glibc_of() { # FILE
+  { echo GLIBC_2.34; readelf --wide --version-info "$1"; } | grep -oE 'GLIBC_[A-Z0-9_.]+' | sort -V | tail -1
+}
+
+# A libstdc++ that was built on Debian 12 needs glibc 2.36 only for arc4random, which std::random_device uses. This lets it take
+# the function from libbsd where glibc lacks it.
 support_glibc_2_34() {
   local libstdcxx=$stage/lib/weir/libstdc++.so.6 libbsd=/usr/lib/$machine-linux-gnu/libbsd.so.0 file needed
-  bundle "$libbsd"
-  bundle_libraries_of "$libbsd"
-  patchelf --clear-symbol-version arc4random "$libstdcxx"
-  patchelf --add-needed libbsd.so.0 "$libstdcxx"
-  "$here/lower_glibc_requirement.py" "$libstdcxx" GLIBC_2.36 GLIBC_2.34
+  if [ "$(newest_glibc_of "$libstdcxx")" = GLIBC_2.36 ]; then
+    bundle "$libbsd"
+    bundle_libraries_of "$libbsd"
+    patchelf --clear-symbol-version arc4random "$libstdcxx"
+    patchelf --add-needed libbsd.so.0 "$libstdcxx"
+    "$here/lower_glibc_requirement.py" "$libstdcxx" GLIBC_2.36 GLIBC_2.34
+  fi
   for file in "$stage/bin/weir" "$stage"/lib/weir/*; do
-    needed=$({ echo GLIBC_2.34; readelf --wide --version-info "$file"; } | grep -oE 'GLIBC_[A-Z0-9_.]+' | sort -V | tail -1)
+    needed=$(newest_glibc_of "$file")
     [ "$needed" = GLIBC_2.34 ] || fail "${file##*/} needs $needed, but the archive must run on glibc 2.34."
   done
 }
@@ -85,10 +91,11 @@ mapfile -t packages < <(printf '%s\n' "${packages[@]}" | sort -u)
 # shellcheck disable=SC2016 # the loader expands $ORIGIN
 patchelf --force-rpath --set-rpath '$ORIGIN/../lib/weir' "$stage/bin/weir"
 for library in $(libraries_of "$stage/bin/weir"); do
-  [[ $library == "$stage"/* ]] || is_of_system "$(package_of "$library")" || fail "The program still loads $library from the system."
+  [[ $library == "$stage"/* ]] || is_of_system "$library" || fail "The program still loads $library from the system."
 done
 
 "$here/licences.sh" "$licences" "$sysroot/" "${packages[@]}"
+add_gcc_licence "$licences"
 {
   cat "$here/archive-notice.txt"
   "$here/sources.sh" "$sysroot/" "${packages[@]}"

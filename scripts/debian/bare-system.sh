@@ -28,6 +28,6 @@ in_system() { # ROOT COMMAND [FOLDER TARGET]...
       mount --rbind "$1" "$root$2"
       shift 2
     done
-    exec chroot "$root" /usr/bin/env -i HOME="$home" PATH=/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 \
+    exec chroot "$root" /usr/bin/env -i HOME="$home" PATH=/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin LANG=C.UTF-8 \
       DEBIAN_FRONTEND=noninteractive bash -ec "$command"' bash "$system_home" "$@" /proc /proc /dev /dev /sys /sys
 }

@@ -1,7 +1,7 @@
 ## asan [TEST...]: build with AddressSanitizer and UndefinedBehaviorSanitizer, and run the unit tests
 dev_asan() {
   dev_setup
-  install_missing libclang-rt-19-dev llvm-19 age zstd # llvm-19 names the functions in a report
+  install_missing libclang-rt-22-dev llvm-22 age zstd # llvm-22 names the functions in a report
   configure asan
   require_all_features asan
   [ $# -gt 0 ] || set -- {types,messages,storage,actors,adapters,libp2p,node,rpc,webui}_test

@@ -9,14 +9,14 @@ configured_compiler() { # PRESET
 }
 
 # Succeeds if build/release has another compiler than CXX names. Without CXX, the folder keeps its compiler, unless that
-# is the system's `c++`, which earlier releases took by default.
+# is one that earlier releases took by default.
 compiler_changes() {
   local current
   current=$(configured_compiler release)
   if [ -n "$current" ] && [ -n "${CXX:-}" ]; then
     [ "$(command -v "$CXX")" != "$(command -v "$current")" ]
   else
-    [ "${current##*/}" = c++ ]
+    [[ ${current##*/} == @(c++|clang++-19) ]]
   fi
 }
 

@@ -2,7 +2,7 @@
 #
 # For each release, debootstrap makes a minimal system in a temporary folder; a clone of HEAD is
 # put in it, and `./dev run --once` and `./dev test full` run there as root, with
-# nothing of this machine but its way to the package registries, and ccache's
+# nothing of this machine but its way to the package registries, micromamba, and ccache's
 # folder: the same compiler makes the same objects, in a tenth of the time.
 # The package and the archive built there are then tried in untouched copies of the minimal systems.
 
@@ -28,6 +28,7 @@ fresh_registry_access() { # ROOT: certificates and settings that a registry may 
   if [ -n "$bundle" ] && [ -f "$bundle" ]; then
     cp -L "$bundle" "$1/usr/local/share/weir/authorities.crt"
     echo "NODE_EXTRA_CA_CERTS=/usr/local/share/weir/authorities.crt" >>"$1/etc/environment"
+    echo "MAMBA_SSL_VERIFY=/usr/local/share/weir/authorities.crt" >>"$1/etc/environment"
   fi
   cp -L /etc/resolv.conf "$1/etc/resolv.conf" 2>/dev/null || true
   cp -L /etc/hosts "$1/etc/hosts" 2>/dev/null || true
@@ -43,6 +44,8 @@ fresh_release() { # CODENAME
     mkdir -p "${cache[0]}"
   fi
   git clone -q "$root" "$system/srv/weir"
+  cp -L "$(command -v micromamba)" "$system/usr/local/bin"
+  in_system "$system" "$inside; scripts/debian/install-toolchain.sh"
   in_system "$system" "$inside; ./dev run --once; ./dev package" "${cache[@]}"
   fresh_package "$1" "$system"/srv/weir/build/weir_*.deb
   # An archive from Debian 13 needs a later glibc than Debian 12 has.
@@ -54,6 +57,7 @@ fresh_release() { # CODENAME
 
 dev_test_fresh() {
   [ "$(id -u)" = 0 ] || { echo "./dev test fresh needs root (debootstrap, chroot)" >&2; return 1; }
+  command -v micromamba >/dev/null || { echo "./dev test fresh needs micromamba, which installs the toolchain" >&2; return 1; }
   install_missing debootstrap
   source scripts/debian/bare-system.sh
   [ $# -gt 0 ] || set -- bookworm trixie

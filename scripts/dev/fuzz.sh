@@ -6,7 +6,7 @@ dev_fuzz() {
     return 2
   fi
   dev_setup
-  install_missing libclang-rt-19-dev
+  install_missing libclang-rt-22-dev
   configure fuzz
   cmake --build --preset fuzz --parallel "$(compilers fuzz)" --target "fuzz_$1"
   mkdir -p "build/fuzz/corpus/$1" "tests/fuzz/corpus/$1"

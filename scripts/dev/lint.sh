@@ -6,7 +6,7 @@ dev_lint() {
     *) echo "usage: ./dev lint [quick|all]" >&2 && return 2 ;;
   esac
   dev_setup
-  install_missing shellcheck python3-venv
+  install_missing shellcheck
   for rule in tests/lint/*.py tests/lint/*.sh; do
     case $rule in
       */common.py | */clang_tidy.py | */slow_*) ;;
@@ -14,7 +14,7 @@ dev_lint() {
     esac
   done
   if [ "$kind" != quick ] && [ $failed -eq 0 ]; then
-    install_missing clang-tidy-22 clang-22
+    install_missing clang-tidy-22
     configure release
     cmake --build --preset release --target weir_wire >/dev/null # clang-tidy needs the generated schema header
     if [ "$kind" = all ]; then

@@ -12,6 +12,17 @@ dev_install() {
   echo "installed ${DESTDIR:-}$prefix/bin/weir"
 }
 
+# Puts GCC's headers and libraries for arm64 into the sysroot, in place of Debian's older ones.
+add_arm64_gcc() { # SYSROOT
+  local gcc=$root/build/gcc-arm64
+  command -v micromamba >/dev/null || { echo "The cross build for arm64 needs micromamba, which fetches GCC's libraries." >&2; return 1; }
+  [ -d "$gcc" ] || CONDA_OVERRIDE_GLIBC=2.34 micromamba create --quiet --yes --no-deps --prefix "$gcc" --platform linux-aarch64 \
+    --override-channels --channel conda-forge libstdcxx=16 libstdcxx-devel_linux-aarch64=16 libgcc-devel_linux-aarch64=16
+  [ ! -d "$1/gcc" ] || return 0
+  cp -P --remove-destination "$gcc"/lib/libstdc++.so* "$1/usr/lib/aarch64-linux-gnu"
+  cp -a "$gcc/lib/gcc/aarch64-conda-linux-gnu" "$1/gcc"
+}
+
 build_for_arm64() { # TARGET...
   local package packages=(libstdc++-12-dev libbsd0 {libraft-dev,libngtcp2-dev,libngtcp2-crypto-gnutls-dev}/bookworm-backports)
   dev_setup
@@ -24,6 +35,7 @@ build_for_arm64() { # TARGET...
     [[ $package != *-dev || $package == librust-* ]] || packages+=("$package")
   done
   scripts/debian/sysroot.sh arm64 build/sysroot-arm64 "${packages[@]}"
+  add_arm64_gcc build/sysroot-arm64
   configure arm64
   cmake --build --preset arm64 --parallel "$(compilers arm64)" --target "$@"
 }

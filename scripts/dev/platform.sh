@@ -20,7 +20,6 @@ is_suitable() { # PACKAGE VERSION
     libleveldb-dev) [[ $2 == 1.23* ]] ;;
     libraft-dev) [[ $2 == 0.22.1* ]] ;;
     libngtcp2*) dpkg --compare-versions "${2:-0}" ge 1.11 ;;
-    cmake) dpkg --compare-versions "${2:-0}" ge 3.25 ;;
     *) [ -n "$2" ] ;;
   esac
 }
@@ -36,7 +35,20 @@ check_system() {
     refuse_platform "it installs its libraries with apt, and needs Debian 12 or later, or a system that is based on it."
   elif [[ $(dpkg --print-architecture) != @(amd64|arm64) ]]; then
     refuse_platform "the system must be amd64 or arm64, and is $(dpkg --print-architecture)."
+  else
+    check_toolchain
   fi
+}
+
+# Debian's own are too old, so these are not installed with apt.
+check_toolchain() {
+  local tool name least option version old=()
+  for tool in "g++ 16 -dumpfullversion" "cmake 4.4 --version" "python3 $(cat .python-version) --version" "node 26 --version"; do
+    read -r name least option <<<"$tool"
+    version=$("$name" "$option" 2>/dev/null | grep -oE '[0-9]+(\.[0-9]+)+' | sed -n 1p) || true
+    dpkg --compare-versions "${version:-0}" ge "$least" || old+=("$name $least (found ${version:-none})")
+  done
+  [ ${#old[@]} -eq 0 ] || refuse_platform "it needs at least ${old[*]}. scripts/debian/install-toolchain.sh installs them."
 }
 
 update_package_lists() {

@@ -1,5 +1,5 @@
 ## setup: check the system, and install the packages that are missing; WEIR_BACKPORTS=no leaves out Debian 12's backports
-apt_packages="g++ clang-19 cmake ninja-build ccache lld make file curl xz-utils pkg-config python3 ca-certificates git
+apt_packages="libc6-dev clang-22 ninja-build ccache lld make file curl xz-utils pkg-config ca-certificates git
   libcaf-dev libuv1-dev libcapnp-dev capnproto libleveldb-dev libsnappy-dev libssl-dev nlohmann-json3-dev
   libspdlog-dev libsecp256k1-dev libb2-dev libgtest-dev libgmock-dev libcurl4-openssl-dev zlib1g-dev libxxhash-dev
   libjemalloc-dev libtomlplusplus-dev libpugixml-dev libprotozero-dev nettle-dev libargon2-dev libfuse3-dev libutf8proc-dev
@@ -60,8 +60,6 @@ dev_setup() {
   else
     packages+=("$(llhttp_package)")
   fi
-  # A nodejs that is not Debian's conflicts with Debian's npm package.
-  command -v node >/dev/null && command -v npm >/dev/null || packages+=(nodejs npm)
   check_packages "${packages[@]}" || return
   install_missing "${packages[@]}"
   install_optional libraft-dev

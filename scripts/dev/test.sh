@@ -24,7 +24,6 @@ install_test_tools() {
   install_missing age zstd # they read what Weir encrypts and compresses, and the reverse
   install_missing curl jq # the commands of the manual
   install_missing groff-base # renders the man pages
-  install_missing python3-venv # holds the Python client of Cap'n Proto
   install_missing exfat-fuse exfatprogs # a real disk without links, modes or case
   install_missing iproute2 # sets up network namespaces
 }

@@ -15,7 +15,7 @@ unpack_servers() { # PACKAGE...
 }
 
 dev_test_interop() {
-  install_missing restic rclone iproute2 nftables curl openssl python3-venv
+  install_missing restic rclone iproute2 nftables curl openssl
   install_browser
   unpack_servers nginx caddy
   dev_build weir weir_client adapters_test storage_test libp2p_peer warm_driver

@@ -11,6 +11,7 @@ build_previous_release() { # prints the program's path
     git archive $previous_release | tar -x -C "$folder"
     (
       set -e
+      install_missing clang-19 # the compiler of its preset
       cd "$folder"
       use_ccache
       cmake --preset release

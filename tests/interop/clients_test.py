@@ -27,7 +27,7 @@ def the_documents_cpp_stores_and_watches_the_job(folder):
     (folder / "store.cpp").write_text(lines_of("cpp"))
     libraries = [BUILD / "adapters/rpc/libweir_client.a", BUILD / "adapters/rpc/libweir_wire.a",
                  BUILD / "messages/libweir_types.a"]
-    made = run(["c++", "-std=c++20", f"-I{ROOT}", folder / "store.cpp", *libraries, "-o", folder / "store", "-lkj-tls",
+    made = run(["c++", "-std=c++23", f"-I{ROOT}", folder / "store.cpp", *libraries, "-o", folder / "store", "-lkj-tls",
                 "-lcapnp-rpc", "-lcapnp", "-lkj-async", "-lkj", "-lssl", "-lcrypto", "-lb2", "-lpthread"])
     check(made.returncode == 0, f"it does not compile: {made.stderr}")
     stored_and_done(folder, lambda socket, token, file: [folder / "store", f"unix:{socket}", token, file])

@@ -12,7 +12,7 @@ from support.harness import ROOT, run_tests
 from packages import python_with
 from programs import operates, resumes, stored_and_done
 
-PYCAPNP = "pycapnp==2.0.0"
+PYCAPNP = "pycapnp==2.3.0"
 
 
 def the_documents_python_stores_and_watches_the_job(folder):

@@ -37,13 +37,13 @@ def node_with_key(folder, *key_options):
 
 
 def boto3_stores_lists_and_presigns(folder):
-    python = python_with("boto3==1.44.5")
+    python = python_with("boto3==1.45.15")
     with node_with_key(folder) as (url, run, _, _):
         run(python, ROOT / "tests/interop/clients/s3_boto3.py", url)
 
 
 def the_aws_cli_syncs_both_ways(folder):
-    python = python_with("awscli==1.46.2")
+    python = python_with("awscli==1.46.3")
     write_tree(folder / "source", FILES)
     with node_with_key(folder) as (url, run, api, _):
         def aws(*words):

@@ -19,7 +19,7 @@ from support.polling import eventually
 from support.values import MIB, data_of
 from team_site import Proxy, Site, bare_nginx, caddy, install_browser_driver, nginx, site_behind
 
-BOTO3 = "boto3==1.44.5"
+BOTO3 = "boto3==1.45.15"
 API, S3 = "https://weir.example.org", "https://s3.example.org"
 FILES = {"video.mp4": data_of(1, 20 * MIB + 3), "empty": b"", "a b/ü+&=%.txt": b"odd name",
          **{f"notes/{number}": data_of(number, 3000 * number) for number in range(40)}}

@@ -38,7 +38,7 @@ def build_flags():
     flags = {}
     for entry in json.loads((BUILD / "compile_commands.json").read_text()):
         command = entry["command"].replace("-isystem ", "-isystem")
-        kept = tuple(word for word in shlex.split(command) if word.startswith(("-D", "-I", "-isystem")))
+        kept = tuple(word for word in shlex.split(command) if word.startswith(("-D", "-I", "-isystem", "--gcc-install-dir")))
         source = pathlib.Path(entry["file"])
         members = re.findall(r'#include "(.+)"', source.read_text()) if source.parent.name.endswith("_batches") else []
         flags.update({path.resolve(): kept for path in [source, *(ROOT / member for member in members)]})
@@ -71,7 +71,7 @@ def findings(number, flags, folders):
     names = [relative(path) for path in files]
     batch = BUILD / f"lint/batch_{number}.cpp"
     batch.write_text("".join(f'#include "{name}" // NOLINT(bugprone-suspicious-include)\n' for name in names))
-    options = ["-std=c++20", "-w", "-ferror-limit=1", *flags]
+    options = ["-std=c++23", "-w", "-ferror-limit=1", *flags]
     text = subprocess.run([CLANG, *options, "-E", "-P", batch], capture_output=True, check=False).stdout
     sources = b"".join(path.read_bytes() for path in files)  # NOLINT comments are not in the preprocessed text
     passed = CACHE / hashlib.sha256(SETUP + sources + text.replace(bytes(ROOT), b"")).hexdigest()

@@ -6,5 +6,5 @@ import sys
 from common import ROOT, new_files, python_tool, relative
 
 files = [path for path in new_files(".py") if not relative(path).startswith("tests/")]
-sys.exit(subprocess.call([python_tool("mypy", "1.18.2"), "--strict", "--python-version", "3.11", "--no-error-summary",
+sys.exit(subprocess.call([python_tool("mypy", "2.5.0"), "--strict", "--no-error-summary",
                           "--cache-dir", "build/mypy-cache", *files], cwd=ROOT))

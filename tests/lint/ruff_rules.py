@@ -6,4 +6,4 @@ import sys
 from common import ROOT, new_files, python_tool
 
 files = new_files(".py")
-sys.exit(subprocess.call([python_tool("ruff", "0.17.8"), "check", "--quiet", "--no-cache", *files], cwd=ROOT))
+sys.exit(subprocess.call([python_tool("ruff", "0.17.9"), "check", "--quiet", "--no-cache", *files], cwd=ROOT))

@@ -13,7 +13,7 @@ memory = ROOT / "build/release/headers_that_compile.json"
 if not database.exists():
     finish("slow_self_contained_headers", ["build first: ./dev build"])
 
-flags = {"-std=c++20", f"-I{ROOT}", "-DCAF_ENABLE_TYPE_ID_CHECKS"}
+flags = {"-std=c++23", f"-I{ROOT}", "-DCAF_ENABLE_TYPE_ID_CHECKS"}
 for entry in json.loads(database.read_text()):
     flags.update(re.findall(r"(?:-isystem |-I)\S+", entry["command"]))
 flags = sorted({part for flag in flags for part in [flag]})

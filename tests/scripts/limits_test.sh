@@ -7,7 +7,7 @@ source scripts/dev/build.sh
 source scripts/dev/limits.sh
 scratch=$(mktemp -d)
 trap 'rm -rf "$scratch"' EXIT
-export OMP_NUM_THREADS=16 CXX=clang++-19 # nproc prints the first
+export OMP_NUM_THREADS=16 CXX=clang++-22 # nproc prints the first
 gib=$((1 << 30))
 
 write() { # PATH LINE...

@@ -10,7 +10,7 @@ system_root=$(mktemp -d)
 trap 'rm -rf "$system_root"' EXIT
 mkdir "$system_root/etc"
 unset WEIR_BACKPORTS
-declare -A offered=([libcaf-dev]=0.17.6-2 [libleveldb-dev]=1.23-4 [cmake]=3.25.1-1 [libraft-dev]=0.15.0-1
+declare -A offered=([libcaf-dev]=0.17.6-2 [libleveldb-dev]=1.23-4 [libraft-dev]=0.15.0-1
   [libngtcp2-dev]=0.12.1 [libngtcp2-crypto-gnutls-dev]=0.12.1 [libllhttp-dev]="(none)")
 
 dpkg-query() { return 1; }
@@ -52,9 +52,17 @@ set_up 0 ID=debian VERSION_CODENAME=trixie
 has "apt-get install.* libraft-dev$"
 has "apt-get install.* libllhttp-dev"
 
-offered+=([cmake]=3.22.1 [clang-19]="(none)")
+(
+  g++() { echo 12.2.0; }
+  node() { return 127; }
+  set_up 1 ID=debian VERSION_CODENAME=bookworm
+  has "at least g++ 16 (found 12.2.0) node 26 (found none)\."
+  lacks apt-get
+)
+
+offered+=([libleveldb-dev]=1.22-3 [clang-22]="(none)")
 set_up 1 ID=ubuntu ID_LIKE=debian VERSION_CODENAME=jammy
-has "clang-19 (none) cmake (3.22.1)"
+has "clang-22 (none) libleveldb-dev (1.22-3)"
 lacks "apt-get install"
 
 # A mirror without backports leaves apt's sources as they were.

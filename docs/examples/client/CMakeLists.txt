@@ -1,4 +1,4 @@
-cmake_minimum_required(VERSION 3.25)
+cmake_minimum_required(VERSION 4.4)
 project(weir_client_example LANGUAGES CXX)
 
 set(WEIR_GIT_URL "" CACHE STRING "Build Weir from this git repository instead of using an installed copy")

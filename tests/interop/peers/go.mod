@@ -1,6 +1,6 @@
 module weir.example/interop/peers
 
-go 1.25.7
+go 1.27
 
 require (
 	github.com/filecoin-project/go-data-segment v0.0.1

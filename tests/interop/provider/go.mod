@@ -1,6 +1,6 @@
 module weir.example/interop/provider
 
-go 1.25.7
+go 1.27
 
 require (
 	github.com/filecoin-project/go-address v1.2.0

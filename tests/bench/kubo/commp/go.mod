@@ -1,6 +1,6 @@
 module weir.example/bench/commp
 
-go 1.24
+go 1.27
 
 require (
 	github.com/filecoin-project/go-fil-commcid v0.2.0

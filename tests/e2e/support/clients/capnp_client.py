@@ -9,7 +9,7 @@ from support.harness import DEADLINE, ROOT, Failure
 
 sys.path.append(str(ROOT / "tests/interop"))
 if not importlib.util.find_spec("capnp"):
-    python = importlib.import_module("packages").python_with("pycapnp==2.0.0")
+    python = importlib.import_module("packages").python_with("pycapnp==2.3.0")
     os.execv(python, [python, *sys.argv])
 capnp = importlib.import_module("capnp")
 

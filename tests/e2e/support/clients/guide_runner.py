@@ -40,7 +40,7 @@ class Guide:
     init: str | None = "--network devnet"  # the options of `weir init` for the node that the page assumes, or None if it sets one up
     prepare: list[Step] = dataclasses.field(default_factory=list)  # the steps before `weir init`
     setup: list[Step] = dataclasses.field(default_factory=list)
-    values: dict[str, str | Callable[["Reader"], str]] = dataclasses.field(default_factory=dict)  # by placeholder
+    values: dict[str, str | Callable[[Reader], str]] = dataclasses.field(default_factory=dict)  # by placeholder
     before: dict[str, Step] = dataclasses.field(default_factory=dict)  # by the start of the command that needs the step
     not_run: dict[str, str] = dataclasses.field(default_factory=dict)  # the reason, by the start of the command
 

@@ -22,7 +22,7 @@ class Response(NamedTuple):
         elements = ElementTree.fromstring(self.body).findall("/".join("{*}" + name for name in path.split("/")))
         return [element.text or "" for element in elements]
 
-    def expect(self, status: int, code: str | None = None) -> "Response":
+    def expect(self, status: int, code: str | None = None) -> Response:
         check(self.status == status and (code is None or self.texts("Code") == [code]),
               f"expected {status} {code}, got {self.status} {self.body[:400]!r}")
         return self

@@ -11,7 +11,7 @@ class PublicCluster(Cluster):
         super().__init__(folder, 0, *options)
         self.devnet.arguments += ["--profile", "public"]
 
-    def __enter__(self) -> "PublicCluster":
+    def __enter__(self) -> PublicCluster:
         super().__enter__()
         try:
             self.control.post("/devnet/gateway", {"callsPerMinute": 0})

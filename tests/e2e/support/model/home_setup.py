@@ -39,7 +39,7 @@ class HomeSetup:
     max_piece: str
 
     @staticmethod
-    def of(seed: int) -> "HomeSetup":
+    def of(seed: int) -> HomeSetup:
         """Only a single node stores stretches."""
         has_small_disk = MEMBERS == 1 and seed % 3 != 0
         sizes = ("2MiB", "4MiB", "4MiB") if has_small_disk else ("2MiB", "8MiB", "")

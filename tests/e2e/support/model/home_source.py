@@ -22,7 +22,7 @@ class File:
     size: int
 
     @staticmethod
-    def of(data: bytes) -> "File":
+    def of(data: bytes) -> File:
         return File(hashlib.sha256(data).digest(), len(data))
 
 

@@ -33,7 +33,7 @@ class LastingItem(Item):
     removed_at: int | None = None
     data_set: DataSet | None = None
     path: str = ""
-    successor: "LastingItem | None" = None
+    successor: LastingItem | None = None
     replaced_at: float = math.inf
     locked_until: int = 0
     clock_lag: int = 0  # when it was written; its lock can last that much longer than its date says
@@ -41,7 +41,7 @@ class LastingItem(Item):
     has_expired: bool = False  # a retention rule has allowed its removal
     is_bulk: bool = False  # one of the large files that fill a small disk
 
-    def newer_versions(self) -> list["LastingItem"]:
+    def newer_versions(self) -> list[LastingItem]:
         return [self.successor, *self.successor.newer_versions()] if self.successor else []
 
     @property

@@ -31,7 +31,7 @@ class Setup:
     funds_end: float  # the share of the run after which no more money comes
 
     @staticmethod
-    def of(seed: int) -> "Setup":
+    def of(seed: int) -> Setup:
         source = random.Random(f"setup {seed}")
         storages = source.choice(STORAGES)
         return Setup(source.sample(storages, len(storages)), source.random() < 0.6, source.choice((0.3, 0.6, 2, 2)))
@@ -72,7 +72,7 @@ class InitializedCluster(PublicCluster):
         super().__init__(folder, "--small-block", "0", *options)
         self.init_options, self.disks = init_options, contextlib.ExitStack()
 
-    def __enter__(self) -> "InitializedCluster":
+    def __enter__(self) -> InitializedCluster:
         super().__enter__()
         try:
             self.options += settings_of_init(self.folder / "init", self.devnet.addresses["rpc"], *self.init_options)

@@ -25,7 +25,7 @@ class UpkeepSetup:
     is_encrypted: bool
 
     @staticmethod
-    def of(seed: int) -> "UpkeepSetup":
+    def of(seed: int) -> UpkeepSetup:
         """Fifteen consecutive seeds cross every scarcity with every disk policy."""
         source = random.Random(f"upkeep {seed}")
         return UpkeepSetup(*SCARCITIES[(seed - 1) % len(SCARCITIES)], DISK_POLICIES[(seed - 1) % len(DISK_POLICIES)],

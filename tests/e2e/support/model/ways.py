@@ -18,7 +18,7 @@ from support.releases.released_features import kubo
 @dataclasses.dataclass
 class Item:
     """What the model knows of one stored file."""
-    way: "Way"
+    way: Way
     name: str
     data: bytes
     ref: Any = None  # how its way finds it

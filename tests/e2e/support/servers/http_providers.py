@@ -27,7 +27,7 @@ def peer_record(address: str) -> Json:
 class ProviderHandler(http.server.BaseHTTPRequestHandler):
     protocol_version = "HTTP/1.1"
     disable_nagle_algorithm = True
-    server: "Provider"
+    server: Provider
 
     def do_GET(self) -> None:
         self.server.connections.add(self.client_address)

@@ -14,7 +14,7 @@ LOOPBACK_TCP = bytes([4, 127, 0, 0, 1, 6])  # a binary multiaddr up to its port
 
 class ProviderProxy(DelayingProxy):
     carried = requests = 0
-    change: Callable[["ProviderProxy", bytes], bytes] | None = None  # an empty result cuts the connection
+    change: Callable[[ProviderProxy, bytes], bytes] | None = None  # an empty result cuts the connection
 
     def forward(self, data: bytes) -> bytes:
         self.carried += len(data)

@@ -18,7 +18,7 @@ class Level(enum.IntEnum):
     SERIOUS = 3
 
     @classmethod
-    def of(cls, condition_or_alert: Json) -> "Level":
+    def of(cls, condition_or_alert: Json) -> Level:
         return cls[condition_or_alert["severity"].upper()]
 
 
