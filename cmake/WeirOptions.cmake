@@ -10,6 +10,9 @@ option(WEIR_FUZZ "build the fuzzers of tests/fuzz with libFuzzer" OFF)
 set(WEIR_SANITIZE "" CACHE STRING "value of -fsanitize, empty for none")
 
 add_compile_definitions(CAF_ENABLE_TYPE_ID_CHECKS)
+# libstdc++ checks preconditions in unoptimized code, and CAF 0.17.6 breaks one: it dereferences a null shared_ptr when it
+# spawns an actor without arguments.
+add_compile_definitions(_GLIBCXX_NO_ASSERTIONS)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # As on x86-64, where all tests run, `char` is signed and a product is rounded before it is added.
   add_compile_options("$<$<COMPILE_LANGUAGE:C,CXX>:-fsigned-char;-ffp-contract=off>")

@@ -7,7 +7,7 @@ streams or groups, no <caf/all.hpp> (it costs a second in every file).
 No actor_cast to a typed handle, because the compiler does not check it: compose the handle with `extend_with`, or convert
 with `handle{self}`. Weak pointers and relays have no type, so a cast may say why on its line or the one above: "// cast: ...".
 
-Only the macros of task.hpp may write co_await, because GCC 12 destroys a temporary twice in such an expression.
+Only the macros of task.hpp may write co_await, so that no temporary lives across a wait.
 """
 import re
 

@@ -13,7 +13,7 @@
 //   when its actor exits.
 // - Temporaries end at the first wait. So a coroutine takes its parameters by value, except for the context, the
 //   request of a handler and named variables of a caller that waits for it. A lambda must not be a coroutine.
-// - Only the macros below may wait. GCC 12 destroys a temporary twice in an expression that has `co_await`.
+// - Only the macros below may wait. They store the task first, so that no temporary lives across `co_await`.
 #include "actors/support/service/erased_task.hpp"
 #include "messages/actors/caf.hpp"
 
