@@ -128,8 +128,9 @@ result<response_plan> plan_sized(const http::headers& conditions, const sized_co
   if (type.empty())
     type = unknown_type;
   single.first.fields.set("Content-Type", std::string{type});
-  auto segments = ranges.empty() ? std::vector<body_segment>{{{}, single.offset, single.length}}
-                                 : make_multipart(single.first, ranges, type, etag);
+  std::vector<body_segment> segments{{{}, single.offset, single.length}};
+  if (!ranges.empty())
+    segments = make_multipart(single.first, ranges, type, etag);
   return response_plan{std::move(single.first), segments_body(content.read, std::move(segments)), {}};
 }
 

@@ -11,9 +11,9 @@ set_source_files_properties("${CAPNPC_OUTPUT_DIR}/messages/rpc/operations.capnp.
 add_library(weir_wire STATIC ${_schema_sources} ${_schema_headers} errors.cpp)
 target_include_directories(weir_wire PUBLIC "$<BUILD_INTERFACE:${CAPNPC_OUTPUT_DIR}>")
 target_link_libraries(weir_wire PUBLIC weir_types CapnProto::capnp-rpc)
-if(CMAKE_CXX_COMPILER_ID STREQUAL "Clang" AND CapnProto_VERSION VERSION_LESS 1.0)
+if(CapnProto_VERSION VERSION_LESS 1.0)
   # The path is relative to the include path, so that ccache finds the objects of another checkout.
-  target_compile_options(weir_wire PUBLIC "$<BUILD_INTERFACE:--include=cmake/capnp_with_clang.hpp>")
+  target_compile_options(weir_wire PUBLIC $<$<COMPILE_LANGUAGE:CXX>:--include=cmake/capnp_0_9.hpp>)
 endif()
 
 # The client library, for programs outside of the node: only the schema and messages/types.

@@ -30,6 +30,7 @@ endforeach()
 install(FILES "${PROJECT_SOURCE_DIR}/messages/rpc/weir.capnp" "${PROJECT_BINARY_DIR}/generated/messages/rpc/weir.capnp.h"
   "${PROJECT_SOURCE_DIR}/messages/rpc/operations.capnp" "${PROJECT_BINARY_DIR}/generated/messages/rpc/operations.capnp.h"
   DESTINATION "${include_dir}/messages/rpc" COMPONENT development)
+install(FILES ../capnp_0_9.hpp DESTINATION "${include_dir}/cmake" COMPONENT development)
 write_basic_package_version_file(weirConfigVersion.cmake COMPATIBILITY AnyNewerVersion)
 install(FILES weirConfig.cmake "${CMAKE_CURRENT_BINARY_DIR}/weirConfigVersion.cmake" DESTINATION "${cmake_dir}" COMPONENT development)
 

@@ -27,7 +27,7 @@ ARGUMENTS = [word for word in sys.argv[1:] if word != "--all"]
 BUILD = ROOT / (ARGUMENTS[0] if ARGUMENTS else "build/release")
 PREFIXES = tuple(ARGUMENTS[1:])
 PASSED = ROOT / "tests/lint/clang_tidy_passed.txt"
-CAPNP_SHIM = ROOT / "cmake/capnp_with_clang.hpp"
+CAPNP_SHIM = ROOT / "cmake/capnp_0_9.hpp"
 CACHE = pathlib.Path(os.environ.get("XDG_CACHE_HOME", pathlib.Path.home() / ".cache")) / "weir/clang-tidy"
 HUGE_PAGES = {"GLIBC_TUNABLES": "glibc.malloc.hugetlb=1", **os.environ}  # a third of the time goes to page faults without them
 SETUP = subprocess.run([TIDY, "--version"], capture_output=True, check=True).stdout + (ROOT / ".clang-tidy").read_bytes()

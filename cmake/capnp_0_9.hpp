@@ -1,6 +1,6 @@
 #pragma once
-// Cap'n Proto 0.9 relies on a reversed operator== that GCC 12 finds and Clang does not. The fuzzers' build and
-// clang-tidy include this file before any other.
+// Cap'n Proto 0.9 relies on a reversed operator== that current compilers do not consider. Every target that
+// links the schema includes this file before any other.
 #include <kj/string.h>
 
 namespace kj {
