@@ -18,7 +18,7 @@ result<std::vector<sync_run>> runs_since_mirror(const records::reader& state, co
   std::vector<sync_run> runs;
   const auto is_mirror = [](const sync_run& run) { return run.deletes && run.ended.value != 0; };
   std::size_t examined = 0;
-  const auto take = [&](stored<sync_run> row) {
+  const auto take = [&](records::stored<sync_run> row) {
     if (runs.empty() || !is_mirror(runs.back()))
       runs.push_back(std::move(row.value));
     else if (row.value.is_backup && is_same_origin(row.value.origin, runs.back().origin))
@@ -71,9 +71,9 @@ collection_entry_view written_entry_view(const records::reader& state, const col
   return view;
 }
 
-result<transaction_builder> note_deleted_additions(const records::reader& state, const collection_id& id,
-                                                   const std::vector<std::string>& paths) {
-  transaction_builder t;
+result<records::transaction_builder> note_deleted_additions(const records::reader& state, const collection_id& id,
+                                                            const std::vector<std::string>& paths) {
+  records::transaction_builder t;
   WEIR_TRY(const auto runs, runs_since_mirror(state, id));
   const auto running = std::ranges::find_if(runs, &sync_run::deletes);
   if (running == runs.end() || running->ended.value != 0 || !runs.back().is_backup)

@@ -171,7 +171,7 @@ task<nothing> collection_service::expire_uploads() {
 
 /// The event of each removed collection discards its multipart uploads, on the member that has them.
 task<nothing> collection_service::remove_owned(const owner_id& owner) {
-  for (bool removed = true; removed;)
+  for (bool removed = true; removed;) // NOLINT(bugprone-infinite-loop): the edit sets it
     WEIR_AWAIT_CHECK(edits.add(local_operator, [&](const records::reader& state) {
       auto t = remove_some_of(state, owner, change_time{env()});
       removed = t && !t->empty();

@@ -2,6 +2,7 @@
 // The stored settings as settings of a node.
 #include "actors/model/encryption/archive_context.hpp"
 #include "node/config/options.hpp"
+#include "storage/records/reader.hpp"
 
 namespace weir {
 

@@ -85,7 +85,7 @@ result<std::filesystem::path> registry_folder() {
 result<std::filesystem::path> register_node(std::string_view api, const std::filesystem::path& data) {
   namespace fs = std::filesystem;
   WEIR_TRY(const auto folder, registry_folder());
-  const auto link = folder / host_and_port(api);
+  auto link = folder / host_and_port(api);
   std::error_code code, ignored;
   fs::create_directories(folder, ignored);
   for (fs::directory_iterator at{folder, code}, end; !code && at != end; at.increment(code))

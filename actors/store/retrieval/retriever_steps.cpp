@@ -1,6 +1,8 @@
 // Runs the steps of `run_read_step`, and retrieves the blocks that they lack through the retrieval queue.
 #include "actors/store/retrieval/retriever_state.hpp"
 
+#include <caf/typed_event_based_actor.hpp>
+
 namespace weir {
 
 struct retriever_state::running_step {

@@ -4,6 +4,8 @@
 #include "node/cli/support/shared.hpp"
 #include "node/operations/schema/json.hpp"
 
+#include <format>
+
 namespace weir::cli {
 
 result<json::value> read_operator_credentials(context& c, const query& of) {
@@ -40,8 +42,8 @@ void print_operator_credentials(context& c, const json::value& all, bool is_done
                                ? ", as one with the operator's rights"
                                : ". The account stays an admin's until `" + each["command"].text + "`";
       const auto verb = withdrawal_verb(is_done, is_reversible && named.kind != "sign-in" && named.kind != "join");
-      const auto text = ends ? "  " + verb + " " + named.text() + account
-                             : "  stays: " + named.text() + until + ". To end it: " + each["command"].text;
+      const auto text = ends ? std::format("  {} {}{}", verb, named.text(), account)
+                             : std::format("  stays: {}{}. To end it: {}", named.text(), until, each["command"].text);
       c.json() ? c.note(text) : c.line(text);
     }
 }

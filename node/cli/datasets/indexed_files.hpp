@@ -25,6 +25,7 @@ public:
   result<std::vector<file_part>> parts_of(const std::string& path) override {
     WEIR_TRY(const auto sources, sources_of(path));
     std::vector<file_part> parts;
+    parts.reserve(sources.size());
     for (const auto& source : sources)
       parts.push_back({source.length, source.node.text()});
     return parts;

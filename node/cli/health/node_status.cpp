@@ -226,7 +226,8 @@ result<int> show_node_status(context& c) {
   using namespace node_status;
   const auto status = c.node().get("/status");
   const bool checks = c.given().has("check");
-  WEIR_CHECK(status);
+  if (!status)
+    return status.error();
   const auto catalog = c.node().get("/catalog");
   const auto limit = c.json() ? SIZE_MAX : max_collections;
   std::vector<json::value> collections;

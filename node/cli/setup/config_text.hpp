@@ -3,6 +3,8 @@
 #include "node/cli/context.hpp"
 #include "node/config/options.hpp"
 
+#include <filesystem>
+
 namespace weir::cli {
 
 /// In the order of the file.

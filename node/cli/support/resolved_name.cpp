@@ -76,7 +76,8 @@ result<resolved_name> resolve_name(context& c, const std::string& text, const na
   const auto answer = c.node().get("/resolve" + query_text(parameters));
   if (!answer && answer.error().code == errc::not_found && !rules.quiet)
     WEIR_CHECK(check_is_no_local_path(c, text));
-  WEIR_CHECK(answer);
+  if (!answer)
+    return answer.error();
   const auto& a = *answer;
   const auto path = a.has("encodedPath") ? http::percent_decode(a["encodedPath"].text).value_or("") : a["path"].text;
   resolved_name found{a["kind"].text, a["id"].text, a["name"].text, a["cid"].text, path, a["time"].string(), a};

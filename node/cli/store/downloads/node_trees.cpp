@@ -312,7 +312,8 @@ result<std::string> top_attributes_of(context& c, const resolved_name& name) {
     found = run["attributes"].text;
     return run["started"].i64().value_or(0) > time;
   });
-  WEIR_CHECK(listed);
+  if (!listed)
+    return listed.error();
   return found;
 }
 
