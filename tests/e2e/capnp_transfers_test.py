@@ -1,6 +1,7 @@
 #!/usr/bin/env python3
 """Bytes over Cap'n Proto: the manual's programs that download, and the memory that uploads may hold."""
 import asyncio
+import contextlib
 import importlib
 import pathlib
 import random
@@ -57,7 +58,7 @@ def unfinished_messages_keep_further_ones_waiting(folder: pathlib.Path) -> None:
             copies.extend(asyncio.ensure_future(copy(*ends)) for ends in ((from_client, to_node), (from_node, to_client)))
 
         copies: list[asyncio.Future[None]] = []
-        async with await asyncio.start_unix_server(relay, folder / "relay"):
+        with contextlib.closing(await asyncio.start_unix_server(relay, folder / "relay")):  # `async with` would wait for the client
             connection = capnp.TwoPartyClient(await capnp.AsyncIoStream.create_unix_connection(str(folder / "relay")))
             await connection.bootstrap().cast_as(ops.Bootstrap).open("")
             for each in copies:
@@ -110,6 +111,7 @@ def an_oversized_write_names_the_limit(folder: pathlib.Path) -> None:
         sink = (await upload.file("")).sink
         try:
             await sink.write(bytes(20_000_000))
+            await sink.close()  # a streaming call can return before its answer, and then the next call has its error
             check(False, "a message beyond the limit was accepted")
         except capnp.KjException as problem:
             check("too-large: A message must not exceed 8 MiB" in problem.description, problem.description)

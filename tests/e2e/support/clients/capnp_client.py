@@ -15,7 +15,10 @@ capnp = importlib.import_module("capnp")
 
 
 def finish(work):
+    async def in_a_task():  # pycapnp aborts if its loop ends in the step that got an error
+        await asyncio.wait_for(asyncio.create_task(work), DEADLINE)
+
     try:
-        asyncio.run(capnp.run(asyncio.wait_for(work, DEADLINE)))
+        asyncio.run(capnp.run(in_a_task()))
     except capnp.KjException as problem:
         raise Failure(problem.description) from problem
