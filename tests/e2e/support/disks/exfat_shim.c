@@ -83,6 +83,15 @@ int lstat(const char* path, struct stat* about) {
   return fstatat(AT_FDCWD, path, about, AT_SYMLINK_NOFOLLOW);
 }
 
+// A libstdc++ that was built for a glibc before 2.33 calls these two.
+int __xstat(int version, const char* path, struct stat* about) {
+  return stat(path, about);
+}
+
+int __lxstat(int version, const char* path, struct stat* about) {
+  return lstat(path, about);
+}
+
 int faccessat(int folder, const char* path, int mode, int flags) {
   return (int)syscall(SYS_faccessat, folder, FOLDED(folder, path), mode);
 }
