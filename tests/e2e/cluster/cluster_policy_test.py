@@ -111,7 +111,7 @@ def a_single_node_follows_only_its_configuration(folder: pathlib.Path) -> None:
     with devnet_node(folder, "--catalog", "--budget", "1FIL/1d", "--auto-deposit") as (_, api, _watch):
         refused(api, "precondition", "cluster", "policy", "set", "budget", "2FIL/1d", words=["configuration"])
     with devnet_node(folder) as (_, api, _watch):
-        same([in_force(api, "budget"), in_force(api, "auto-deposit")], ["none", "false"])
+        same([in_force(api, "budget"), in_force(api, "auto-deposit")], ["1 FIL/2880epochs", "false"])  # only `none` lifts a cap
 
 
 def every_member_requires_a_token_and_has_one(folder: pathlib.Path) -> None:

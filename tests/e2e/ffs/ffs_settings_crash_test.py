@@ -6,6 +6,7 @@ from collections.abc import Callable
 
 from support.harness import CRASHED, check, run_tests
 from support.ipfs.swarm import SwarmNode, swarm_node
+from support.polling import eventually
 
 INSTANCES = "/api/v1/ffs/instances"
 
@@ -33,7 +34,7 @@ def instances_survive_a_kill_at_each_step(folder: pathlib.Path) -> None:
         check(node.api.get(instance)["wallet"] == added, "the new address is not the default")
 
         crash(node, "instance.closed", lambda: node.api.request("DELETE", instance))
-        node.watch.wait_for(lambda _: node.api.get(INSTANCES)["items"] == [])
+        eventually(lambda: node.api.get(INSTANCES)["items"] == [], "the end of the deletion")
         node.api.post(INSTANCES, {"name": "one"})
 
 
