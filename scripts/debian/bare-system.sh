@@ -11,6 +11,9 @@ new_system() { # CODENAME ROOT
   local original=$WEIR_BARE_SYSTEMS/$1
   if [ ! -d "$original" ]; then
     debootstrap --variant=minbase "$1" "$original.part" >/dev/null
+    # Every installed Debian has this source, and Clang 22 comes from it.
+    sed -n "1s|/debian/\\? $1 |/debian-security $1-security |p" "$original.part/etc/apt/sources.list" \
+      >"$original.part/etc/apt/sources.list.d/security.list"
     mv "$original.part" "$original"
   fi
   cp -a "$original" "$2"
