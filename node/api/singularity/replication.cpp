@@ -224,7 +224,10 @@ status feed(const http_call& c, const feed_request& q) {
   anonymous.who.owner = owner_id{"(feed)"}; // readers need no token, so all of them get the share of one owner
   anonymous.run_blocking(pool_lane::read, [state = c.newest(), q] { return datasets::read_own_feed(*state, q.entry); })
       .then([c](const result<std::string>& block) {
-        block ? c.respond({200, {{"Content-Type", "application/vnd.ipld.dag-json"}}, *block}) : c.fail(block.error());
+        if (block)
+          c.respond({200, {{"Content-Type", "application/vnd.ipld.dag-json"}}, *block});
+        else
+          c.fail(block.error());
       });
   return {};
 }
