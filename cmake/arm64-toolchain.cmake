@@ -5,7 +5,7 @@ cmake_path(SET CMAKE_SYSROOT NORMALIZE "${CMAKE_CURRENT_LIST_DIR}/../build/sysro
 foreach(language C CXX ASM)
   set(CMAKE_${language}_COMPILER_TARGET aarch64-linux-gnu)
 endforeach()
-file(GLOB gcc_folder "${CMAKE_SYSROOT}/gcc/*")
+file(GLOB gcc_folder "${CMAKE_SYSROOT}/gcc/lib/gcc/aarch64-conda-linux-gnu/*")
 set(CMAKE_CXX_FLAGS_INIT "--gcc-install-dir=${gcc_folder}")
 set(CMAKE_STRIP aarch64-linux-gnu-strip CACHE FILEPATH "")
 set(CMAKE_CROSSCOMPILING_EMULATOR qemu-aarch64 -L "${CMAKE_SYSROOT}")

@@ -17,10 +17,10 @@ add_arm64_gcc() { # SYSROOT
   local gcc=$root/build/gcc-arm64
   command -v micromamba >/dev/null || { echo "The cross build for arm64 needs micromamba, which fetches GCC's libraries." >&2; return 1; }
   [ -d "$gcc" ] || CONDA_OVERRIDE_GLIBC=2.34 micromamba create --quiet --yes --no-deps --prefix "$gcc" --platform linux-aarch64 \
-    --override-channels --channel conda-forge libstdcxx=16 libstdcxx-devel_linux-aarch64=16 libgcc-devel_linux-aarch64=16
+    --override-channels --channel conda-forge {libstdcxx,libgcc}{,-devel_linux-aarch64}=16
   [ ! -d "$1/gcc" ] || return 0
   cp -P --remove-destination "$gcc"/lib/libstdc++.so* "$1/usr/lib/aarch64-linux-gnu"
-  cp -a "$gcc/lib/gcc/aarch64-conda-linux-gnu" "$1/gcc"
+  cp -a "$gcc" "$1/gcc"
 }
 
 build_for_arm64() { # TARGET...
