@@ -14,13 +14,16 @@ enum class release_reason : std::uint8_t {
   forced,    ///< an explicit option of a command
 };
 
+/// How many permits with this reason the process has made. A simulation shows by it that it has reached each reason.
+std::uint64_t permits_issued(release_reason reason);
+
 class release_permit {
 public:
   release_reason reason() const { return reason_; }
 
 private:
   friend class release_gate;
-  explicit release_permit(release_reason reason) : reason_{reason} {}
+  explicit release_permit(release_reason reason);
 
   release_reason reason_;
 };

@@ -344,7 +344,7 @@ struct checked_range {
 /// One storage deal. Everything that the signed proposal holds is here, so
 /// that the same bytes are signed again after a crash.
 struct deal {
-  static constexpr std::uint32_t version = 6;
+  static constexpr std::uint32_t version = 7;
   static constexpr std::uint32_t previous_level_version = 6; ///< at `previous_feature_level`
   deal_uuid uuid;
   weir::cid piece;
@@ -398,6 +398,12 @@ struct deal {
   /// The provider has failed to return these. The copy passes no retrieval check until it has returned each of them.
   std::vector<checked_range> failed_ranges{};
 
+  epoch check_ended_at = no_epoch; ///< of the retrieval check that began at `checked_at`
+  /// The sum of `provider::failures` over the providers of the piece's deals when that check began. It orders the check
+  /// and a failure, which epochs cannot do.
+  std::uint64_t failures_before_check = 0;
+  epoch missing_since = no_epoch; ///< an active market deal has left the chain, which is not final yet
+
   bool is_warm() const { return kind == deal_kind::warm; }
   /// The bytes that the provider of a market deal downloads from this node.
   std::uint64_t transfer_size() const { return short_transfer != 0 ? short_transfer : padded_size / 128 * 127; }
@@ -449,12 +455,16 @@ struct deal {
     v("warm", s.warm, 4);
     v("shortTransfer", s.short_transfer, 5);
     v("failedRanges", s.failed_ranges, 6);
+    v("checkEndedAt", s.check_ended_at, 7);
+    v("failuresBeforeCheck", s.failures_before_check, 7);
+    v("missingSince", s.missing_since, 7);
   }
 };
 
 /// What we know of a storage provider: its chain entry, its ask, our own results.
 struct provider {
-  static constexpr std::uint32_t version = 8;
+  static constexpr std::uint32_t version = 9;
+  static constexpr std::uint32_t previous_level_version = 8; ///< at `previous_feature_level`
   address id;
   std::vector<std::string> multiaddrs;
   std::string peer_id;
@@ -499,6 +509,10 @@ struct provider {
   bool is_unlisted = false;    ///< the registry no longer has `service_url`, so a recovery could not find its copies
   epoch refused_at = no_epoch; ///< of its last failure, unless it has accepted a deal since
 
+  /// How often it has begun to fail: a sound copy failed a read or a check while `is_failing` was not set.
+  std::uint64_t failures = 0;
+  bool is_failing = false; ///< it has passed no retrieval check since then
+
   bool is_warm() const { return kind == deal_kind::warm; }
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -540,6 +554,8 @@ struct provider {
     v("unapproved", s.unapproved, 7);
     v("unlisted", s.is_unlisted, 8);
     v("refusedAt", s.refused_at, 8);
+    v("failures", s.failures, 9);
+    v("failing", s.is_failing, 9);
   }
 };
 

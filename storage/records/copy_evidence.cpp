@@ -14,8 +14,10 @@ result<stored<deal>> read_deal(const reader& state, std::string_view key, std::s
   }
   if (follows_passed_check(d)) {
     WEIR_TRY(const auto passed, state.find<passed_check>({d.warm.data_set, d.warm.piece_id}));
+    auto own = std::tie(d.checked_at, d.failures_before_check, d.check_ended_at);
     if (passed)
-      d.checked_at = std::max(d.checked_at, passed->value.at);
+      own = std::max<std::tuple<epoch, std::uint64_t, epoch>>(
+          own, {passed->value.at, passed->value.failures_before, passed->value.ended_at});
   }
   return found;
 }

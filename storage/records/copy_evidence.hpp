@@ -20,15 +20,19 @@ struct set_proof {
 
 /// The last retrieval check that a warm copy has passed with no other change. Key: data set, piece id.
 struct passed_check {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::uint64_t data_set = 0, piece_id = 0;
   epoch at = no_epoch;
+  epoch ended_at = no_epoch;         ///< see `deal::check_ended_at`
+  std::uint64_t failures_before = 0; ///< see `deal::failures_before_check`
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
     v("dataSet", s.data_set);
     v("pieceId", s.piece_id);
     v("at", s.at);
+    v("endedAt", s.ended_at, 2);
+    v("failuresBefore", s.failures_before, 2);
   }
 };
 

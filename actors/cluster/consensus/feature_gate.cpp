@@ -54,7 +54,19 @@ constexpr std::tuple last_enumerators{
 /// `if constexpr (std::same_as<R, deal>) record.field = {};`. Say for each what happens without it. A record with any
 /// other new field is refused.
 template <class R>
-void drop_new_fields([[maybe_unused]] R& record) {}
+void drop_new_fields([[maybe_unused]] R& record) {
+  // Without these, a check counts from its start, and neither a failure elsewhere nor a pending termination voids it.
+  if constexpr (std::same_as<R, deal>) {
+    record.check_ended_at = record.missing_since = no_epoch;
+    record.failures_before_check = 0;
+  } else if constexpr (std::same_as<R, records::passed_check>) {
+    record.ended_at = no_epoch;
+    record.failures_before = 0;
+  } else if constexpr (std::same_as<R, provider>) {
+    record.failures = 0;
+    record.is_failing = false;
+  }
+}
 
 template <class E>
 bool is_known_enumerator(E value) {
@@ -164,7 +176,7 @@ constexpr std::array pinned_records{pinned<access_token, 3>,
                                     pinned<pin_expiry, 1>,
                                     pinned<placement, 1>,
                                     pinned<policy_record, 1>,
-                                    pinned<provider, 8>,
+                                    pinned<provider, provider::previous_level_version>,
                                     pinned<provider_metrics, 1>,
                                     pinned<provider_usage, 1>,
                                     pinned<public_root, 1>,

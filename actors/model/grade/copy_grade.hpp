@@ -28,6 +28,7 @@ enum class doubt : std::uint16_t {
   old_check = 1U << 11U,      ///< the last one is older than `max_check_age`
   unread = 1U << 12U,         ///< the node has read no recent proof: see proof_age.hpp
   expired = 1U << 13U,        ///< its end has passed, which its state does not show yet
+  missing = 1U << 14U,        ///< it has left the chain, which is not final yet
 
   any_check_failure = failed_check | failed_again | unreadable | wrong_bytes,
   no_recent_check = unchecked | old_check,
