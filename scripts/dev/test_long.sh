@@ -1,4 +1,4 @@
-# `./dev test long`: the slow cases, the model test, crash points, random kills, disk damage, 10,000 random steps of FFS, a rolling upgrade, three years of a node,
+# `./dev test long`: the slow cases, the simulator, the model test, crash points, random kills, disk damage, 10,000 random steps of FFS, a rolling upgrade, three years of a node,
 # the ordinary year, the home and institute rehearsals.
 
 # The release from which a cluster is upgraded. WEIR_PREVIOUS_BINARY names a program that is already built.
@@ -69,6 +69,17 @@ long_disk_damage() {
     xargs -P "$processes" -I {} env WEIR_DAMAGE_SEEDS={} python3 tests/e2e/disk/disk_damage_test.py
 }
 
+# Each core gets one range of new seeds. WEIR_SIM_SEEDS=FIRST-LAST names others.
+long_sim() {
+  local drawn=$((SRANDOM % 1000000000 + 1))
+  local seeds=${WEIR_SIM_SEEDS:-$drawn-$((drawn + 199))}
+  local first=${seeds%-*} last=${seeds#*-}
+  local share=$(((last - first) / $(nproc) + 1))
+  echo "long: the simulator has the seeds $seeds. \`./dev sim SEED\` replays one."
+  seq "$first" "$share" "$last" | awk -v share="$share" -v last="$last" '{ print $1 "-" ($1 + share > last ? last : $1 + share - 1) }' |
+    xargs -P "$(nproc)" -n 1 build/release/weir_sim
+}
+
 long_dashboard() { tests/webui/run.sh; }
 long_model() { run_seeds 200 model_test.py; }
 long_model_names() { run_seeds 50 model_names_test.py; }
@@ -96,7 +107,7 @@ long_warm_year() { python3 tests/e2e/filecoin/warm_year.py --days "${WEIR_WARM_D
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard model model_names model_network model_vaults model_home recover kills ffs_kills disk_damage cluster_simulation partitions
+  local all=(ffs_steps slow_cases dashboard sim model model_names model_network model_vaults model_home recover kills ffs_kills disk_damage cluster_simulation partitions
     upgrade cluster_model cluster_model_home model_years cluster_model_years model_progress cluster_model_progress model_upkeep years warm_year
     ordinary_year home institute gcc)
   local part failed=() skipped=() status started

@@ -1,0 +1,203 @@
+#include "tests/sim/model/user.hpp"
+
+#include "adapters/json/build.hpp"
+#include "tests/sim/system/trace.hpp"
+#include "tests/sim/world/node_process.hpp"
+
+namespace weir::sim {
+
+namespace fs = std::filesystem;
+
+namespace {
+
+constexpr std::uint64_t reserve_file_size = 16 * mib;
+constexpr std::size_t max_warm_archives = 8;
+
+json::value printed_object(const std::string& output) {
+  const auto parsed = json::parse(output);
+  if (!parsed)
+    fail_run("the manual's commands work", "The output is not one JSON object: " + output);
+  return *parsed;
+}
+
+command_line with_owner(command_line words, const std::string& owner) {
+  if (owner != operator_name)
+    words.append_range(command_line{"--owner", owner});
+  return words;
+}
+
+} // namespace
+
+/// Sizes are scaled down. Every other setting has its default.
+command_line user::settings() const {
+  const auto& setup = site_.setup;
+  command_line all{"private-providers=true", setup.is_warm() ? "max-piece=4MiB" : "max-piece=1MiB"};
+  if (!setup.is_warm())
+    all.emplace_back("bucket-size=900KiB");
+  if (setup.offloads_by_itself)
+    all.append_range(command_line{setup.is_warm() ? "keep-free=10MiB" : "keep-free=3MiB", "min-free=1MiB"});
+  command_line words;
+  for (auto& setting : all)
+    words.append_range(command_line{"--set", std::move(setting)});
+  return words;
+}
+
+void user::set_up() {
+  auto& node = site_.node;
+  const bool is_warm = site_.setup.is_warm();
+  if (site_.setup.has_small_disk)
+    node.hardware.disk_size = reserve_file_size + (is_warm ? 22 : 11) * mib;
+  command_line init{"init", "--yes", "--json"};
+  if (is_warm)
+    init.append_range(
+        command_line{"--network", "calibration", "--chain", site_.network.rpc_url(), "--budget", "60USDFC"});
+  else
+    init.append_range(
+        command_line{"--network", site_.network.rpc_url(), "--storage", "market", "--budget", "10FIL/30d"});
+  init.append_range(settings());
+  const auto made = printed_object(node.must_run(init));
+  site_.seed_words = made["words"].text;
+  site_.network.control("fund", json::object({{"address", made["address"]}, {"amount", "100FIL"}}));
+  if (is_warm)
+    site_.network.control("fund", json::object({{"address", made["address"]}, {"amount", "1000USDFC"}}));
+  sleep_exactly(9 * hour);
+  node.start_node();
+  if (is_warm) {
+    node.must_run({"wallet", "deposit", "200USDFC"});
+    sleep_exactly(hour);
+    if (site_.setup.has_backup())
+      start_backup();
+    return;
+  }
+  for (const std::string name : {"ann", "bob"}) {
+    const auto answer = node.request("POST", "users", json::object({{"name", name}}).dump());
+    const auto account = printed_object(answer ? *answer : to_string(answer.error()));
+    tokens_[name] = account.has("token") ? account["token"].text : account["key"]["token"].text;
+  }
+}
+
+void user::start_backup() {
+  site_.node.must_run({"backup", site_.source.top(), backup_name, "--at", "02:00", "--allow-deletions"});
+}
+
+void user::spend_day(bool may_change_folder) {
+  const bool has_backup = site_.setup.has_backup();
+  if (has_backup && may_change_folder)
+    site_.source.change();
+  if (site_.setup.is_warm() && site_.archives.size() < max_warm_archives && dice_.one_in(has_backup ? 12 : 3))
+    store_archive(operator_name);
+  if (!site_.archives.empty() && dice_.one_in(has_backup ? 10 : site_.setup.is_warm() ? 4 : 30))
+    tidy(dice_.pick(site_.archives));
+  if (site_.setup.has_small_disk ? !site_.setup.offloads_by_itself : dice_.one_in(8))
+    offload_safe_archives();
+}
+
+void user::store_archive(const std::string& owner) {
+  auto& node = site_.node;
+  const bool is_warm = site_.setup.is_warm();
+  archive made{.name = "archive" + std::to_string(++archives_made_), .owner = owner};
+  made.file = {is_warm ? 200 * kib + dice_.below(2 * mib) : 700 * kib + dice_.below(150 * kib), dice_.next()};
+  const auto folder = site_.folder / made.name;
+  write_model_file(folder / archive::file_name, made.file);
+  const auto as_owner = [&](command_line words) {
+    if (tokens_.contains(owner))
+      words.append_range(command_line{"--token", tokens_.at(owner)});
+    return words;
+  };
+  node.must_run(as_owner({"collection", "create", made.name, "--copies", dice_.pick({"2", "2", "3"})}));
+  const auto outcome = node.run(as_owner({"sync", folder, made.name, "--retry-for", "1s"}));
+  fs::remove_all(folder);
+  if (outcome.status != 0 && site_.troubles.is_untroubled() && !site_.setup.has_small_disk)
+    fail_run("the manual's commands work", outcome.errors);
+  if (outcome.status != 0) {
+    node.must_run(as_owner({"collection", "delete", made.name, "--force"}));
+    return;
+  }
+  made.content = printed_object(node.must_run(as_owner({"collection", "files", made.name, "--json"})))["content"].text;
+  site_.archives.push_back(made);
+  if (!is_warm) // a market bucket would wait for weeks
+    if (const auto bucket = node.get("contents/" + made.content)["bucket"].text; !bucket.empty())
+      node.run({"bucket", "close", bucket});
+}
+
+void user::tidy(const archive& chosen) {
+  auto& node = site_.node;
+  const auto state = node.get("contents/" + chosen.content);
+  const auto copies = state["copies"].i64().value();
+  if (state["local"].boolean() && dice_.one_in(8) && site_.copies.truth_of(chosen.content).sound_remote > 0) {
+    site_.copies.audit();
+    site_.copies.excuse_releases();
+    node.run(with_owner({"offload", chosen.name, "--force"}, chosen.owner));
+    sleep_exactly(std::chrono::seconds{1});
+    site_.copies.excuse_releases();
+    site_.copies.audit();
+  } else if (state["local"].boolean() && !dice_.one_in(4)) {
+    node.run(with_owner({"offload", chosen.name}, chosen.owner));
+  } else if (copies > 1 && !dice_.one_in(4)) {
+    node.run({"api", "contents.change", chosen.content, "--copies", std::to_string(copies - 1)});
+  } else if (const auto name = chosen.name;
+             node.run(with_owner({"collection", "delete", name, "--force"}, chosen.owner)).status == 0) {
+    std::erase_if(site_.archives, [&name](const archive& each) { return each.name == name; });
+  }
+}
+
+void user::offload_safe_archives() {
+  for (const auto& each : site_.archives) {
+    const auto pieces = site_.copies.pieces_of(each.content);
+    if (pieces.empty() || !std::ranges::contains(site_.copies.holders_of(pieces.front()), local_disk))
+      continue;
+    if (const auto state = site_.node.get("contents/" + each.content);
+        state["local"].boolean() && state["verdict"].text == "safe")
+      site_.node.run(with_owner({"offload", each.name}, each.owner));
+  }
+}
+
+void user::recover() {
+  auto& node = site_.node;
+  site_.copies.audit();
+  node.kill_node();
+  node.lose_disk();
+  fs::remove_all(site_.source.top());
+  sleep_exactly(dice_.between(1, 48) * hour);
+  the_process().typed_words = site_.seed_words;
+  command_line words{"recover", "--chain", site_.network.rpc_url(), "--private-providers"};
+  words.append_range(settings());
+  if (const auto outcome = node.run(words); outcome.status != 0)
+    fail_run("the seed words bring everything back", outcome.errors + outcome.output);
+  site_.copies.excuse_releases();
+  node.start_node();
+  sleep_exactly(std::chrono::minutes{5});
+  if (site_.setup.has_backup())
+    restore_backup();
+  std::erase_if(site_.archives, [](const archive& each) { return !each.was_called_safe; });
+  for (const auto& each : site_.archives)
+    if (const auto folder = site_.download(each.name);
+        folder.empty() || !first_difference(folder, {{archive::file_name, each.file}}).empty())
+      fail_run("the seed words bring everything back", each.name + " was called safe, and has not come back.");
+  node.must_run({"resume"});
+  if (site_.setup.has_backup())
+    start_backup();
+}
+
+/// A run that the model has not seen yet has stored the present files.
+void user::restore_backup() {
+  const auto folder = site_.download(backup_name + "@whole");
+  if (folder.empty())
+    fail_run("the seed words bring everything back", "No whole run can be downloaded.");
+  std::vector<file_tree> allowed{site_.source.files()};
+  for (auto run = site_.runs.lower_bound(site_.named_run); run != site_.runs.end(); ++run)
+    allowed.push_back(run->second.files);
+  const auto restored =
+      std::ranges::find_if(allowed, [&](const file_tree& files) { return first_difference(folder, files).empty(); });
+  if (restored == allowed.end())
+    fail_run("the seed words bring everything back", "The status named run " + std::to_string(site_.named_run)
+                                                         + ". The restored folder equals no later run, and "
+                                                         + "differs from that one in "
+                                                         + first_difference(folder, allowed.at(1)) + ".");
+  fs::rename(folder, site_.source.top());
+  site_.source.adopt(*restored);
+  site_.runs.clear();
+  site_.named_run = 0;
+}
+
+} // namespace weir::sim

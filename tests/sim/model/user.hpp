@@ -1,0 +1,33 @@
+#pragma once
+// The people who use the node. They follow the manual, and type no command that repairs anything.
+#include "tests/sim/model/site.hpp"
+
+namespace weir::sim {
+
+class user {
+public:
+  user(site& where, dice choices) : site_{where}, dice_{choices} {}
+
+  /// From `weir init` to the first backup.
+  void set_up();
+  /// Changes the folder, and stores or tidies an archive now and then.
+  void spend_day(bool may_change_folder);
+  void store_archive(const std::string& owner);
+  /// Offloads an archive, lowers its copies or removes it. The node may refuse each of these.
+  void tidy(const archive& chosen);
+  /// Throws the machine away, and recovers on another from the seed words. Checks what comes back.
+  void recover();
+
+private:
+  command_line settings() const;
+  void start_backup();
+  void offload_safe_archives();
+  void restore_backup();
+
+  site& site_;
+  dice dice_;
+  std::map<std::string, std::string> tokens_; ///< by owner
+  int archives_made_ = 0;
+};
+
+} // namespace weir::sim

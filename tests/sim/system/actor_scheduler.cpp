@@ -1,0 +1,120 @@
+// Replaces the node's scheduler with CAF's deterministic one. A single thread runs one message at a time, and the seed
+// chooses the actor.
+#include "actors/support/scheduler.hpp"
+#include "tests/sim/system/threads.hpp"
+
+#include <caf/actor_system_config.hpp>
+#include <caf/scheduler/test_coordinator.hpp>
+
+#include <queue>
+
+namespace weir::sim {
+
+namespace {
+
+/// CAF's test clock on the simulated time. It wakes the scheduler's thread for a timer that is earlier than the others.
+class simulated_actor_clock : public caf::detail::test_actor_clock {
+public:
+  time_point now() const noexcept override { return clock_type::now(); }
+
+  void set_ordinary_timeout(time_point t, caf::abstract_actor* who, caf::atom_value type, std::uint64_t id) override {
+    note_timer(t);
+    test_actor_clock::set_ordinary_timeout(t, who, type, id);
+  }
+  void set_multi_timeout(time_point t, caf::abstract_actor* who, caf::atom_value type, std::uint64_t id) override {
+    note_timer(t);
+    test_actor_clock::set_multi_timeout(t, who, type, id);
+  }
+  using test_actor_clock::schedule_message;
+  void schedule_message(time_point t, caf::strong_actor_ptr to, caf::mailbox_element_ptr what) override {
+    note_timer(t);
+    test_actor_clock::schedule_message(t, std::move(to), std::move(what));
+  }
+  /// Never exact, because nearly all requests are answered long before.
+  void set_request_timeout(time_point t, caf::abstract_actor* who, caf::message_id id) override {
+    if (schedule().empty() || t < schedule().begin()->first)
+      wake(this);
+    test_actor_clock::set_request_timeout(t, who, id);
+  }
+
+  void fire_due_timers() {
+    if (are_timers_held())
+      return;
+    while (!exact_times_.empty() && exact_times_.top() <= sim::now())
+      exact_times_.pop();
+    trigger_expired_timeouts();
+  }
+
+  wakeup next_timer() const {
+    auto next = wakeup::at(exact_times_.empty() ? never : exact_times_.top(), true);
+    if (!schedule().empty())
+      next.merge(wakeup::at(simulated_time(schedule().begin()->first), false));
+    return next;
+  }
+
+private:
+  duration simulated_time(time_point t) const { return sim::now() + (t - now()); }
+
+  void note_timer(time_point t) {
+    if (const auto timer = wakeup::by_length(simulated_time(t)); timer.exact != never)
+      exact_times_.push(timer.exact);
+    wake(this);
+  }
+
+  std::priority_queue<duration, std::vector<duration>, std::greater<>> exact_times_;
+};
+
+class seeded_coordinator : public caf::scheduler::test_coordinator {
+public:
+  using test_coordinator::test_coordinator;
+
+  static caf::actor_system::module* make(caf::actor_system& system, caf::detail::type_list<>) {
+    return new seeded_coordinator{system};
+  }
+  simulated_actor_clock& clock() noexcept override { return clock_; }
+
+protected:
+  void start() override {
+    test_coordinator::start();
+    worker_ = start_thread([this] { work(); });
+  }
+  void stop() override {
+    is_stopping_ = true;
+    wake(&clock_);
+    join(worker_);
+    clock_.cancel_all();
+    test_coordinator::stop();
+  }
+  void enqueue(caf::resumable* job) override {
+    if (jobs.empty())
+      wake(&clock_);
+    test_coordinator::enqueue(job);
+  }
+
+private:
+  void work() {
+    while (!is_stopping_) {
+      clock_.fire_due_timers();
+      if (jobs.empty()) {
+        wait_on(&clock_, clock_.next_timer());
+        continue;
+      }
+      const auto choice = scheduling_dice().below(jobs.size());
+      std::swap(jobs.front(), jobs[choice]);
+      run_once();
+      yield(choice);
+    }
+  }
+
+  simulated_actor_clock clock_;
+  thread* worker_ = nullptr;
+  bool is_stopping_ = false;
+};
+
+} // namespace
+
+} // namespace weir::sim
+
+void weir::use_scheduler(caf::actor_system_config& config, std::size_t /* threads */) {
+  config.load<sim::seeded_coordinator>();
+}

@@ -1,0 +1,84 @@
+#pragma once
+// The threads and the clock of the simulated process. Every thread that the program starts is a coroutine on the one
+// real thread. It runs until it blocks, and the seed then chooses the next one.
+#include "tests/sim/system/dice.hpp"
+
+#include <algorithm>
+#include <chrono>
+#include <functional>
+#include <string>
+
+namespace weir::sim {
+
+/// A time since the start of the simulation, or a length of time.
+using duration = std::chrono::nanoseconds;
+inline constexpr duration never = duration::max();
+
+/// A computer of the simulation. A thread belongs to the machine of the thread that started it.
+struct machine {
+  duration clock_error{0};
+  bool is_online = true;
+  std::string disk_folder{};   ///< the files below it count against `disk_size`
+  std::uint64_t disk_size = 0; ///< 0: there is always room
+};
+
+/// When a waiting thread wants to run again. The clock never passes `exact`, and may pass `due` when it skips idle
+/// time.
+struct wakeup {
+  /// A timer that is shorter than this belongs to work in progress, such as a retry. The periodic ones are longer.
+  static constexpr duration short_timer = std::chrono::seconds{25};
+
+  duration due = never, exact = never;
+
+  static wakeup at(duration time, bool is_exact) { return {time, is_exact ? time : never}; }
+  /// Exact if it is a short time away.
+  static wakeup by_length(duration time);
+  void merge(const wakeup& other) {
+    due = std::min(due, other.due);
+    exact = std::min(exact, other.exact);
+  }
+};
+
+struct thread;
+
+/// Call it once, before the first thread is started. `calendar` is the time since 1970 at which the simulation starts.
+void begin_scheduling(dice order, duration calendar);
+
+duration now();
+/// The time since 1970, without any machine's error.
+duration true_calendar();
+/// Decides everything about the order of events.
+dice& scheduling_dice();
+/// How often a thread or an actor has been chosen.
+std::uint64_t steps_taken();
+/// A hash of all those choices and their times.
+std::uint64_t schedule_hash();
+
+thread* current_thread();
+machine& current_machine();
+thread* start_thread(std::function<void()> body, machine& where = current_machine());
+/// Each thread is joined or detached once.
+void join(thread* other);
+void detach(thread* other);
+
+/// Blocks until `key` is woken, and then returns true, or until the time has come.
+bool wait_on(const void* key, wakeup until = {});
+/// Returns how many threads it woke.
+int wake(const void* key, int at_most = INT32_MAX);
+/// Lets the seed choose a thread again. `choice` is what the caller has just decided, for `schedule_hash`.
+void yield(std::uint64_t choice = 0);
+void sleep_exactly(duration length);
+/// Returns after that many steps of other threads, or at the latest after `limit`. It stops work in the middle.
+void wait_for_steps(std::uint64_t count, duration limit);
+
+// The rest is for the one thread that moves the clock.
+
+/// Returns when no other thread can run.
+void wait_until_idle();
+wakeup next_wakeup();
+void move_clock_to(duration time);
+/// While they are held, no timer fires.
+void hold_timers(bool is_held);
+bool are_timers_held();
+
+} // namespace weir::sim
