@@ -13,7 +13,10 @@ plan plan::of(std::uint64_t seed, int days, dice& choices) {
 }
 
 std::string plan::text() const {
-  return std::string{has_backup() ? "home" : is_warm() ? "warm archive" : "market archive"} + (has_small_disk ? ", small disk, " : ", large disk, ")
+  return std::string{has_backup() ? "home"
+                     : is_warm()  ? "warm archive"
+                                  : "market archive"}
+         + (has_small_disk ? ", small disk, " : ", large disk, ")
          + (fault_interval == 0 ? "no faults" : "a fault in " + std::to_string(fault_interval) + " days");
 }
 

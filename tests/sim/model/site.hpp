@@ -7,7 +7,7 @@ namespace weir::sim {
 
 inline const std::string backup_name = "home", operator_name = "local";
 
-/// A collection with one file, which is stored once. Its source is then deleted.
+/// A collection with one file, which is uploaded once and has no source.
 struct archive {
   static constexpr const char* file_name = "data";
 

@@ -97,23 +97,22 @@ void user::store_archive(const std::string& owner) {
   const bool is_warm = site_.setup.is_warm();
   archive made{.name = "archive" + std::to_string(++archives_made_), .owner = owner};
   made.file = {is_warm ? 200 * kib + dice_.below(2 * mib) : 700 * kib + dice_.below(150 * kib), dice_.next()};
-  const auto folder = site_.folder / made.name;
-  write_model_file(folder / archive::file_name, made.file);
-  const auto as_owner = [&](command_line words) {
-    if (tokens_.contains(owner))
-      words.append_range(command_line{"--token", tokens_.at(owner)});
-    return words;
-  };
-  node.must_run(as_owner({"collection", "create", made.name, "--copies", dice_.pick({"2", "2", "3"})}));
-  const auto outcome = node.run(as_owner({"sync", folder, made.name, "--retry-for", "1s"}));
-  fs::remove_all(folder);
-  if (outcome.status != 0 && site_.troubles.is_untroubled() && !site_.setup.has_small_disk)
-    fail_run("the manual's commands work", outcome.errors);
-  if (outcome.status != 0) {
-    node.must_run(as_owner({"collection", "delete", made.name, "--force"}));
+  const auto token = tokens_.contains(owner) ? tokens_.at(owner) : std::string{};
+  command_line create{"collection", "create", made.name, "--copies", dice_.pick({"2", "2", "3"})};
+  if (!token.empty())
+    create.append_range(command_line{"--token", token});
+  node.must_run(create);
+  // Not with `weir sync`, which would wait for room without a limit.
+  const auto entry =
+      node.request("PUT", "collections/" + made.name + "/data?path=" + archive::file_name, made.file.bytes(), token);
+  if (!entry && !site_.setup.has_small_disk)
+    fail_run("the node answers", to_string(entry.error()));
+  if (!entry) {
+    trace(trace_level::story, "  the upload is refused: " + entry.error().message);
+    node.must_run(with_owner({"collection", "delete", made.name, "--force"}, owner));
     return;
   }
-  made.content = printed_object(node.must_run(as_owner({"collection", "files", made.name, "--json"})))["content"].text;
+  made.content = printed_object(*entry)["content"].text;
   site_.archives.push_back(made);
   if (!is_warm) // a market bucket would wait for weeks
     if (const auto bucket = node.get("contents/" + made.content)["bucket"].text; !bucket.empty())

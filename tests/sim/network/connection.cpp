@@ -100,7 +100,7 @@ void connection::send(http::request what, bytes body) {
     return;
   }
   const loop::milliseconds latency{scheduling_dice().between(1, max_latency_ms)};
-  server_->place.tasks->post_at(now() + latency, true, std::move(arrive));
+  server_->place.tasks->post_at(wakeup::exactly(now() + latency), std::move(arrive));
 }
 
 void connection::dispatch(http::request what) {

@@ -30,7 +30,7 @@ struct timer_state {
 
   void start(loop::milliseconds after, loop::task what, loop::milliseconds repeat) {
     tasks->cancel(id);
-    id = tasks->post_at(now() + after, after < wakeup::short_timer, [this, what = std::move(what), repeat] {
+    id = tasks->post_at(wakeup::by_length(now() + after), [this, what = std::move(what), repeat] {
       if (repeat.count() > 0)
         start(repeat, what, repeat);
       what();

@@ -150,7 +150,7 @@ private:
     if (request_.timeout.count() > 0)
       due = std::min(due, started_ + request_.timeout);
     place_.tasks->cancel(timeout_);
-    timeout_ = place_.tasks->post_at(due, true, [self = shared_from_this()] {
+    timeout_ = place_.tasks->post_at(wakeup::exactly(due), [self = shared_from_this()] {
       self->finish(fail(errc::timeout, "The request timed out.", self->request_.url));
     });
   }

@@ -13,10 +13,10 @@ bool task_queue::post(loop::task what) {
   return true;
 }
 
-task_queue::timer_id task_queue::post_at(duration time, bool is_exact, loop::task what) {
-  const timer_id id{time, ++timers_started_};
+task_queue::timer_id task_queue::post_at(wakeup time, loop::task what) {
+  const timer_id id{time.due, ++timers_started_};
   if (!is_closed_)
-    timers_.emplace(id, pending_timer{is_exact, std::move(what)});
+    timers_.emplace(id, pending_timer{time, std::move(what)});
   wake(this);
   return id;
 }
@@ -32,7 +32,7 @@ void task_queue::run_until(const bool& is_done) {
     } else {
       wakeup next;
       for (auto timer = timers_.begin(); timer != timers_.end() && next.exact == never; ++timer)
-        next.merge(wakeup::at(timer->first.first, timer->second.is_exact));
+        next.merge(timer->second.time);
       wait_on(this, next);
     }
   }

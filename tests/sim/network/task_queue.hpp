@@ -14,7 +14,7 @@ public:
 
   /// False if the queue is closed.
   bool post(loop::task what);
-  timer_id post_at(duration time, bool is_exact, loop::task what);
+  timer_id post_at(wakeup time, loop::task what);
   void cancel(const timer_id& id) { timers_.erase(id); }
   bool is_pending(const timer_id& id) const { return timers_.contains(id); }
   std::size_t size() const { return posted_.size(); }
@@ -26,7 +26,7 @@ public:
 
 private:
   struct pending_timer {
-    bool is_exact = false;
+    wakeup time;
     loop::task what;
   };
 

@@ -30,7 +30,7 @@ public:
     note_timer(t);
     test_actor_clock::schedule_message(t, std::move(to), std::move(what));
   }
-  /// Never exact, because nearly all requests are answered long before.
+  /// It is no short timer, because nearly all requests are answered long before.
   void set_request_timeout(time_point t, caf::abstract_actor* who, caf::message_id id) override {
     if (schedule().empty() || t < schedule().begin()->first)
       wake(this);
@@ -40,15 +40,16 @@ public:
   void fire_due_timers() {
     if (are_timers_held())
       return;
-    while (!exact_times_.empty() && exact_times_.top() <= sim::now())
-      exact_times_.pop();
+    while (!short_timers_.empty() && short_timers_.top() <= sim::now())
+      short_timers_.pop();
     trigger_expired_timeouts();
   }
 
   wakeup next_timer() const {
-    auto next = wakeup::at(exact_times_.empty() ? never : exact_times_.top(), true);
+    const auto soon = short_timers_.empty() ? never : short_timers_.top();
+    wakeup next{soon, soon};
     if (!schedule().empty())
-      next.merge(wakeup::at(simulated_time(schedule().begin()->first), false));
+      next.merge({simulated_time(schedule().begin()->first)});
     return next;
   }
 
@@ -56,12 +57,12 @@ private:
   duration simulated_time(time_point t) const { return sim::now() + (t - now()); }
 
   void note_timer(time_point t) {
-    if (const auto timer = wakeup::by_length(simulated_time(t)); timer.exact != never)
-      exact_times_.push(timer.exact);
+    if (const auto timer = wakeup::by_length(simulated_time(t)); timer.soon != never)
+      short_timers_.push(timer.soon);
     wake(this);
   }
 
-  std::priority_queue<duration, std::vector<duration>, std::greater<>> exact_times_;
+  std::priority_queue<duration, std::vector<duration>, std::greater<>> short_timers_;
 };
 
 class seeded_coordinator : public caf::scheduler::test_coordinator {

@@ -137,7 +137,7 @@ void* take_stack() {
 } // namespace
 
 wakeup wakeup::by_length(duration time) {
-  return at(time, time - clock_time < short_timer);
+  return {time, time - clock_time < short_timer ? time : never};
 }
 
 void begin_scheduling(dice order, duration calendar) {
@@ -226,12 +226,12 @@ void yield(std::uint64_t choice) {
 }
 
 void sleep_exactly(duration length) {
-  wait_on(&clock_time, wakeup::at(clock_time + length, true));
+  wait_on(&clock_time, wakeup::exactly(clock_time + length));
 }
 
 void wait_for_steps(std::uint64_t count, duration limit) {
   awaited_step = steps + count + 1;
-  wait_on(&awaited_step, wakeup::at(clock_time + limit, true));
+  wait_on(&awaited_step, wakeup::exactly(clock_time + limit));
   awaited_step = 0;
 }
 

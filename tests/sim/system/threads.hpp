@@ -22,20 +22,20 @@ struct machine {
   std::uint64_t disk_size = 0; ///< 0: there is always room
 };
 
-/// When a waiting thread wants to run again. The clock never passes `exact`, and may pass `due` when it skips idle
-/// time.
+/// When a waiting thread wants to run again.
 struct wakeup {
-  /// A timer that is shorter than this belongs to work in progress, such as a retry. The periodic ones are longer.
+  /// A timer that is shorter than this usually belongs to work in progress, such as a retry.
   static constexpr duration short_timer = std::chrono::seconds{25};
 
-  duration due = never, exact = never;
+  duration due = never;   ///< its first timer
+  duration soon = never;  ///< its first short timer, which the clock passes only if nothing else is happening
+  duration exact = never; ///< the clock never passes this
 
-  static wakeup at(duration time, bool is_exact) { return {time, is_exact ? time : never}; }
-  /// Exact if it is a short time away.
+  static wakeup exactly(duration time) { return {time, time, time}; }
+  /// For a timer that starts now.
   static wakeup by_length(duration time);
   void merge(const wakeup& other) {
-    due = std::min(due, other.due);
-    exact = std::min(exact, other.exact);
+    *this = {std::min(due, other.due), std::min(soon, other.soon), std::min(exact, other.exact)};
   }
 };
 

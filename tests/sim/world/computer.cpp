@@ -32,7 +32,7 @@ std::string text_of(const command_line& words) {
 }
 
 void await_process(const std::function<bool()>& is_done, duration limit, const char* rule) {
-  for (const auto deadline = wakeup::at(now() + limit, true); !is_done();)
+  for (const auto deadline = wakeup::exactly(now() + limit); !is_done();)
     if (!wait_on(&the_process(), deadline))
       fail_run(rule, "It has not ended in time.");
 }
@@ -72,15 +72,16 @@ std::string computer::must_run(const command_line& words) {
   return std::move(outcome.output);
 }
 
-result<std::string> computer::request(const std::string& verb, const std::string& path, const std::string& body) {
+result<std::string> computer::request(const std::string& verb, const std::string& path, const std::string& body,
+                                      const std::string& token) {
   result<http::client_response> answer = fail(errc::cancelled);
   run_here([&] {
-    answer = http::blocking_client{}.fetch(
-        {.verb = verb,
-         .url = api_url_ + "/api/v1/" + path,
-         .fields = {{"Authorization", "Bearer " + token_}, {"Content-Type", "application/json"}},
-         .body = body,
-         .stall_timeout = std::chrono::hours{1}});
+    answer = http::blocking_client{}.fetch({.verb = verb,
+                                            .url = api_url_ + "/api/v1/" + path,
+                                            .fields = {{"Authorization", "Bearer " + (token.empty() ? token_ : token)},
+                                                       {"Content-Type", "application/json"}},
+                                            .body = body,
+                                            .stall_timeout = std::chrono::hours{1}});
   });
   if (!answer)
     return answer.error();

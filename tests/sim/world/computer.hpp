@@ -25,8 +25,9 @@ public:
   command_outcome run(const command_line& words);
   /// The run fails unless the command succeeds.
   std::string must_run(const command_line& words);
-  /// A request of the operator to /api/v1/PATH. An error has the status as its value.
-  result<std::string> request(const std::string& verb, const std::string& path, const std::string& body = {});
+  /// A request to /api/v1/PATH, with the operator's token unless one is given.
+  result<std::string> request(const std::string& verb, const std::string& path, const std::string& body = {},
+                              const std::string& token = {});
   /// The run fails unless the node answers.
   json::value get(const std::string& path);
   /// The items of all pages. `path` ends with `?` or `&`.

@@ -3,6 +3,8 @@
 // the next. After that it skips, and each skip is longer than the last. Periodic timers then fire once, and late.
 #include "tests/sim/world/filecoin_network.hpp"
 
+#include <map>
+
 namespace weir::sim {
 
 class pacer {
@@ -18,7 +20,8 @@ private:
   void advance();
 
   filecoin_network& network_;
-  duration last_activity_{0};
+  std::map<std::string, duration> last_writes_; ///< by the port and the path
+  duration last_activity_{0}, last_request_{0};
 };
 
 } // namespace weir::sim
