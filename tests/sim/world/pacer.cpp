@@ -26,8 +26,8 @@ pacer::pacer(filecoin_network& network) : network_{network} {
     if (request.verb == http::method::get || request.path.ends_with("/rpc/v1"))
       return;
     // A request that is repeated for as long as a fault lasts must not keep the skips short.
-    auto& last = last_writes_.try_emplace(std::to_string(server.port) + request.path, -max_skip).first->second;
-    if (now() - std::exchange(last, now()) > settling_time)
+    auto& last = last_writes_.try_emplace(std::to_string(server.port) + request.path, -2 * max_skip).first->second;
+    if (now() - std::exchange(last, now()) > max_skip + settling_time)
       note_activity();
   });
   detach(start_thread([this] {
