@@ -29,6 +29,7 @@
 #include "actors/filecoin/providers/selector.hpp"
 #include "actors/filecoin/wallet/wallet.hpp"
 #include "actors/store/checks/copy_checker.hpp"
+#include "actors/store/checks/copy_confirmer.hpp"
 
 // Buckets
 #include "actors/buckets/checker.hpp"
@@ -110,6 +111,10 @@
 #else
 // clang-format off
 
+// The release gate asks it for checks, also in the first pass of another service.
+WEIR_SERVICE(copy_confirmer, parts.chain && parts.fetcher,
+             make_copy_confirmer({parts.chain, actors.piece_fetcher, parts.carrier, check_options()}))
+
 // The services below it ask for local copies.
 WEIR_SERVICE(local_store, true,
              make_local_store(shelf, actors.car_supplier, actors.piece_fetcher, options.deals, options.scrubs,
@@ -119,7 +124,7 @@ WEIR_SERVICE(local_store, true,
 WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
 WEIR_SERVICE(copy_checker,   parts.chain && parts.fetcher,
-             make_copy_checker(parts.chain, actors.piece_fetcher, parts.carrier, check_options()))
+             make_copy_checker({parts.chain, actors.piece_fetcher, parts.carrier, check_options()}))
 WEIR_SERVICE(transfer_queue, makes_deals(),
              make_transfer_queue({parts.chain, parts.carrier, parts.piece_url, shelf, meter}, options.deals))
 WEIR_SERVICE(piece_stager,   makes_deals(), make_piece_stager({shelf, actors.car_supplier, meter, parts.piece_url}))

@@ -3,6 +3,8 @@
 #include "actors/model/contents/entry_attributes.hpp"
 #include "actors/support/schema/records.hpp"
 
+#include <set>
+
 namespace weir::collections {
 
 /// A number of seconds whose text must not have a bare "m".
@@ -57,6 +59,7 @@ struct prune_outcome {
   // These tell the expiry service when to try again, and are not part of the API.
   unix_ms next_head{}; ///< by the chain's clock
   bool waits_for_copies = false;
+  std::set<cid> to_check{}; ///< see `release_decision`
   void describe(schema::builder& f);
 };
 

@@ -2,6 +2,7 @@
 
 #include "actors/collections/folder_sync/planned_file.hpp"
 #include "actors/collections/sync_runs.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -188,8 +189,10 @@ private:
   /// Asks the gate, and notes what a version that stays is waiting for.
   result<std::optional<release_permit>> ask(const expiring_version& version) {
     WEIR_TRY(const auto decision, gate_.expire_version(version, now_));
-    prune_outcome waiting{
-        .next = decision.retry_at, .next_head = decision.retry_at_head, .waits_for_copies = decision.waits_for_copies};
+    prune_outcome waiting{.next = decision.retry_at,
+                          .next_head = decision.retry_at_head,
+                          .waits_for_copies = decision.waits_for_copies,
+                          .to_check = decision.release.to_check};
     if (!decision.release.held_because.empty()) {
       waiting.held = 1;
       waiting.held_because = version.entry.path + ": " + decision.release.held_because;
@@ -365,6 +368,9 @@ void add_outcome(prune_outcome& sum, const prune_outcome& part) {
   keep_earlier_time(sum.next, part.next);
   keep_earlier_time(sum.next_head, part.next_head);
   sum.waits_for_copies = sum.waits_for_copies || part.waits_for_copies;
+  for (const auto& id : part.to_check)
+    if (sum.to_check.size() < confirm_pieces::max_pieces)
+      sum.to_check.insert(id);
 }
 
 result<prune_scan> find_due_paths(const domain& env, const records::reader& state, const collection_policy& policy,

@@ -2,6 +2,7 @@
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/due_removals.hpp"
 #include "actors/collections/pruning.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/store/content/upload.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
@@ -113,7 +114,7 @@ task<prune_scan> search_due_paths(const request_context& c, collection_policy po
 }
 
 /// The search runs on the pool. Each transaction decides again, because the paths may have changed since.
-task<prune_outcome> on_prune(const request_context& c, const prune_request& q) {
+task<prune_outcome> prune_once(const request_context& c, const prune_request& q) {
   WEIR_CO_TRY(const auto parent, find_collection(c.who, *c.newest(), q.id));
   prune_outcome outcome;
   prune_scan scan;
@@ -135,6 +136,18 @@ task<prune_outcome> on_prune(const request_context& c, const prune_request& q) {
     }
   } while (!scan.next.empty());
   co_return outcome;
+}
+
+/// Versions whose successors are only with providers go in a second pass, after the checks that the gate asks for.
+task<prune_outcome> on_prune(const request_context& c, const prune_request& q) {
+  WEIR_AWAIT(const auto first, prune_once(c, q));
+  if (q.dry_run || first.to_check.empty())
+    co_return first;
+  const confirm_pieces checks{first.to_check};
+  WEIR_AWAIT_RESULT(std::ignore, c.owner().ask(checks)); // without them the gate holds the versions again
+  WEIR_AWAIT(auto second, prune_once(c, q));
+  add_outcome(second, {first.versions, first.size, first.expired});
+  co_return second;
 }
 
 task<due_removals> on_due_removals(const request_context& c, const due_removals_request& /* q */) {

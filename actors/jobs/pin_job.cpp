@@ -3,6 +3,7 @@
 #include "actors/ipfs/pins/requests.hpp"
 #include "actors/jobs/job_run.hpp"
 #include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/gate/version_release.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -14,7 +15,7 @@ namespace weir::queue {
 namespace {
 
 /// Removes the oldest versions beyond `keep`, and forgets those that were never fetched or that the owner removed.
-result<transaction_builder> prune_versions(const records::reader& state, const job_run& run) {
+result<transaction_builder> prune_versions(const records::reader& state, const job_run& run, std::set<cid>& to_check) {
   records::transaction_batch batch{state};
   WEIR_TRY(const auto before, state.get<queue_job>({run.job.owner, run.job.name}));
   auto job = before.value;
@@ -32,6 +33,7 @@ result<transaction_builder> prune_versions(const records::reader& state, const j
     const collection_entry oldest{{}, job.name, job.versions.front()};
     WEIR_TRY(const auto decision, gate.expire_version({oldest, std::span{job.versions}.last(keep)}, when));
     held_because = decision.release.held_because;
+    to_check = decision.release.to_check;
     if (!decision.release.permit)
       break; // a later run removes it, when a newer version is as safe
     content removed;
@@ -45,12 +47,19 @@ result<transaction_builder> prune_versions(const records::reader& state, const j
   return std::move(batch).take();
 }
 
-status finish_pinning(job_run& run, const std::string& message) {
-  run.commit([&run](const records::reader& newest) { return prune_versions(newest, run); },
-             [&run, message] {
-               run.finish(message);
-               return status{};
-             });
+/// By the next run the checks that the gate asks for would be too old, so this one waits for them, once.
+status finish_pinning(job_run& run, const std::string& message, bool may_check = true) {
+  const auto checks = std::make_shared<confirm_pieces>();
+  const auto next = [&run, message, checks, may_check] {
+    if (may_check && !checks->pieces.empty())
+      run.d.directory->ask(run.self, confirm_pieces::service, {}, *checks)
+          .then([&run, message](const result<nothing>&) { run.check(finish_pinning(run, message, false)); });
+    else
+      run.finish(message);
+    return status{};
+  };
+  run.commit([&run, checks](const records::reader& newest) { return prune_versions(newest, run, checks->pieces); },
+             next);
   return {};
 }
 

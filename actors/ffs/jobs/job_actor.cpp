@@ -140,7 +140,7 @@ void job_state_of::check_before_release() {
     return release();
   if (const auto allowed = check_words_for_offload(*state, c->value.id); !allowed)
     return release_refused(allowed.error(), local);
-  d.directory->ask(self, confirm_copies::service, {}, confirm_copies{c->value.id})
+  d.directory->ask(self, check_content_copies::service, {}, check_content_copies{c->value.id})
       .then([this, local](const result<nothing>& confirmed) {
         confirmed ? release() : release_refused(confirmed.error(), local);
       });

@@ -95,24 +95,29 @@ private:
     co_return nothing{};
   }
 
-  /// Whether a recovery needs the part of the catalog that the piece carries. It does until other parts that reach as
-  /// far are retrievable, so a failed check of its own chain does not make it surplus.
-  task<bool> is_needed_for_recovery(const piece& p) const {
+  /// Finds out whether a recovery needs the part of the catalog that the piece carries. It does until other parts that
+  /// reach as far are retrievable, so a failed check of its own chain does not make it surplus.
+  task<warm_evidence> examine_catalog(const piece& p) const {
     WEIR_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
     if (!p.catalog.exists() || !settings.catalog)
-      return false;
+      return warm_evidence{};
     if (p.state != weir::piece_state::retired) // it may be retired before the commit
-      return true;
-    return run_blocking(
-        pool_lane::read, [state = newest(), archive = env().archive, id = p.cid, own = p.catalog]() -> result<bool> {
-          WEIR_TRY(const auto survey, recovery::survey_catalog(*state, *archive));
-          const auto chain = recovery::retrievable_chain(survey);
-          if (chain.empty()
-              || std::tie(chain.back().part.generation, chain.back().part.through)
-                     < std::tie(own.generation, own.through))
-            return true;
-          return std::ranges::any_of(chain, [&id](const recovery::known_part& part) { return part.piece == id; });
-        });
+      return warm_evidence{.carries_catalog = true};
+    const auto read = [state = newest(), archive = env().archive, id = p.cid,
+                       own = p.catalog]() -> result<warm_evidence> {
+      WEIR_TRY(const auto survey, recovery::survey_catalog(*state, *archive));
+      const auto chain = recovery::retrievable_chain(survey);
+      if (std::ranges::any_of(chain, [&id](const recovery::known_part& part) { return part.piece == id; }))
+        return warm_evidence{.carries_catalog = true};
+      warm_evidence found;
+      for (const auto& next : chain) {
+        found.catalog_replacements.push_back(next.piece);
+        if (std::tie(next.part.generation, next.part.through) >= std::tie(own.generation, own.through))
+          return found;
+      }
+      return warm_evidence{.carries_catalog = true};
+    };
+    return run_blocking(pool_lane::read, read);
   }
 
   /// Reads the piece from this node's file, from the members that hold it, or from its source.
@@ -164,8 +169,7 @@ private:
     waiting_pieces_.insert(id); // so that a change during the pass marks it again
     surplus_copies outcome{.is_waiting = true};
     if (!is_paused()) {
-      warm_evidence evidence;
-      WEIR_AWAIT(evidence.carries_catalog, is_needed_for_recovery(p->value));
+      WEIR_AWAIT(auto evidence, examine_catalog(p->value));
       const auto build = [&](const records::reader& state) {
         return release_copies(env(), state, id, evidence, outcome);
       };

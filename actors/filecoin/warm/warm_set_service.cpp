@@ -33,7 +33,9 @@ using piece_permits = std::vector<std::pair<std::uint64_t, release_permit>>;
 class warm_set_service : public service_base {
 public:
   warm_set_service(service_handles handles, deal_policy policy)
-      : service_base{{.events = watched_events(), .parallel = 8}, std::move(handles)}, policy_{std::move(policy)} {}
+      : service_base{{.events = watched_events(), .parallel = 8, .notifications = {notification::kind::check_passed}},
+                     std::move(handles)},
+        policy_{std::move(policy)} {}
 
 private:
   struct followed_set {
@@ -107,6 +109,18 @@ private:
     const auto& d = found->value;
     sets_[d.warm.set].deals.insert(d.uuid);
     is_good(d.state) && e.kind != event_kind::deal_activated ? mark_at(d.warm.set, epoch{0}) : list_again(d.warm.set);
+  }
+
+  void on_notification(const notification& change) override {
+    if (const auto waiting = awaited_checks_.extract(change.piece))
+      for (const auto& set_id : waiting.mapped())
+        list_again(set_id);
+  }
+
+  /// Has the set listed again once the checks have passed that the gate waits for.
+  void follow_checks(const release_decision& decision, const std::string& set_id) {
+    for (const auto& piece_id : decision.to_check)
+      awaited_checks_[piece_id].insert(set_id);
   }
 
   task<nothing> reconcile(const std::string& key) override { return key == discovery_item ? discover() : follow(key); }
@@ -274,6 +288,7 @@ private:
   task<nothing> tidy(const set_observation* seen, const std::vector<deal>* deals) {
     WEIR_CO_TRY(const auto before, newest()->get<set_record>(seen->set));
     WEIR_CO_TRY(const auto ending, release_gate(env(), *newest()).warm_set(before.value, *deals));
+    follow_checks(ending, seen->set);
     if (ending.permit) {
       const auto build = [seen](const records::reader& state) { return close_if_unused(state, seen->set, seen->now); };
       WEIR_AWAIT_CHECK(commit(build));
@@ -314,6 +329,7 @@ private:
       if (!set.is_open() || !d.warm.rented || kept.contains(d.warm.piece_id))
         continue;
       WEIR_CO_TRY(const auto decision, release_gate(env(), *newest()).rented_piece(d));
+      follow_checks(decision, set.id);
       if (decision.permit && permits.emplace(d.warm.piece_id, *decision.permit).second)
         dead.push_back({d.warm.piece_id, d.warm.size, d.life.empty() ? d.created_at : d.life.back().at});
     }
@@ -433,8 +449,9 @@ private:
   }
 
   deal_policy policy_;
-  std::map<std::string, followed_set> sets_; ///< those that are not settled
-  std::set<std::uint64_t> foreign_;          ///< sets of the account that belong to another program or node
+  std::map<cid, std::set<std::string>> awaited_checks_; ///< the sets that wait, by piece
+  std::map<std::string, followed_set> sets_;            ///< those that are not settled
+  std::set<std::uint64_t> foreign_;                     ///< sets of the account that belong to another program or node
   std::optional<bool> was_in_debt_;
   token_amount funds_;
 };

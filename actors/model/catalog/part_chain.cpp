@@ -43,7 +43,7 @@ namespace {
 
 /// One copy is enough for a recovery, and an unpaid one can be read until it ends.
 bool has_passed_retrieval_check(const deal& d) {
-  return grade(d).counts(copy_stage::active, doubt::shared_operator | doubt::unpaid);
+  return grade(d).counts(copy_stage::active, doubt::shared_operator | doubt::unpaid | doubt::missing);
 }
 
 result<known_part> examine_part(const records::reader& state, const piece& p, const catalog_survey& survey) {

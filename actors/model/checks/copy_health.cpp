@@ -1,6 +1,7 @@
 #include "actors/model/checks/copy_health.hpp"
 
 #include "actors/model/checks/failed_ranges.hpp"
+#include "actors/model/checks/holder_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/providers/operators.hpp"
@@ -31,6 +32,11 @@ std::string fault_text(const deal& d) {
   return d.is_warm() ? "The last proof is missing." : "The sector is faulty.";
 }
 
+template <class Deal>
+auto dates_of_check(Deal& d) {
+  return std::tie(d.checked_at, d.check_ended_at, d.failures_before_check);
+}
+
 bool has_returned(const check_result& found, const checked_range& range) {
   return std::ranges::count(found.returned, range) != 0;
 }
@@ -41,7 +47,9 @@ bool is_outdated_pass(const deal& d, const check_result& found) {
          && !std::ranges::all_of(d.failed_ranges, [&](const checked_range& x) { return has_returned(found, x); });
 }
 
-void apply_retrieval(deal& d, const problem& outcome, bool others_answered, epoch now) {
+void apply_retrieval(deal& d, const check_result& found, bool others_answered, const check_round& round) {
+  const auto outcome = found.retrieval.value_or(problem{});
+  const auto now = round.now;
   if (!outcome.any()) {
     d.check_failing_since = no_epoch;
     d.check_failed_for = 0;
@@ -50,8 +58,11 @@ void apply_retrieval(deal& d, const problem& outcome, bool others_answered, epoc
   } else if (others_answered) {
     d.check_failed_for += std::clamp<epoch_delta>(now - d.checked_at, 0, repair::max_counted_gap);
   }
-  if (now != no_epoch || outcome.any()) // a pass before the first head has no date, so the earlier one stands
+  if (now != no_epoch || outcome.any()) { // a pass before the first head has no date, so the earlier one stands
     d.checked_at = now;
+    d.check_ended_at = found.ended;
+    d.failures_before_check = round.failures_before;
+  }
   d.check_problem = outcome;
 }
 
@@ -82,20 +93,35 @@ struct health_update {
            });
   }
 
-  status update_provider(const address& id, bool passed) {
+  /// What the round has shown of one provider.
+  struct provider_results {
+    bool has_passed = false;
+    bool has_failed_alone = false; ///< while other providers answered
+    std::vector<deal> failed;      ///< as they were before the round
+  };
+
+  status update_provider(const address& id, const provider_results& found) {
     WEIR_TRY(auto before, state.find<provider>(id));
-    if (!before || (passed && before->value.checks_failing_since == no_epoch))
+    if (!before)
       return {};
     auto after = before->value;
-    after.check_failed_at = passed ? no_epoch : round.now;
-    if (passed || after.checks_failing_since == no_epoch)
-      after.checks_failing_since = after.check_failed_at;
-    made.update(*before, after);
+    if (found.has_passed) {
+      after.checks_failing_since = after.check_failed_at = no_epoch;
+      after.is_failing = false;
+    } else if (found.has_failed_alone) {
+      after.check_failed_at = round.now;
+      if (after.checks_failing_since == no_epoch)
+        after.checks_failing_since = round.now;
+    }
+    for (const auto& d : found.failed)
+      count_holder_failure(after, d);
+    if (records::encode(after) != records::encode(before->value))
+      made.update(*before, after);
     return {};
   }
 
   status apply_results() {
-    std::map<address, bool> providers; // true if any of its deals passed
+    std::map<address, provider_results> providers;
     for (auto& d : deals) {
       const auto* r = result_of(d);
       if (r && r->faulty && *r->faulty != (d.faulty_since != no_epoch))
@@ -107,14 +133,17 @@ struct health_update {
         add_failed_range(d, *r->failed);
       if (is_outdated_pass(d, *r))
         continue;
-      bool passed = !r->retrieval->any();
-      bool counted = !passed && others_answered(d);
-      apply_retrieval(d, *r->retrieval, counted, round.now);
-      if (passed || (counted && d.keep_unsealed))
-        providers[d.provider] |= passed;
+      const bool passed = !r->retrieval->any();
+      const bool counted = !passed && others_answered(d);
+      auto& of_provider = providers[d.provider];
+      of_provider.has_passed |= passed;
+      of_provider.has_failed_alone |= counted && d.keep_unsealed;
+      if (!passed)
+        of_provider.failed.push_back(d);
+      apply_retrieval(d, *r, counted, round);
     }
-    for (const auto& [id, passed] : providers)
-      WEIR_CHECK(update_provider(id, passed));
+    for (const auto& [id, found] : providers)
+      WEIR_CHECK(update_provider(id, found));
     return {};
   }
 
@@ -233,7 +262,7 @@ struct health_update {
   result<bool> is_repeated_pass(deal old, const deal& d) const {
     if (!records::follows_passed_check(old))
       return false;
-    old.checked_at = d.checked_at;
+    dates_of_check(old) = dates_of_check(d);
     WEIR_TRY(const auto proof, state.find<records::set_proof>(d.warm.set));
     return proof && records::encode(old) == records::encode(d);
   }
@@ -247,11 +276,12 @@ struct health_update {
     const auto& old = before.value;
     bool changed = health(old) != health(d) || (!old.failed_ranges.empty() && d.failed_ranges.empty());
     bool new_alert = d.alert.any() && d.alert.message != old.alert.message;
-    if (!changed && !new_alert && old.checked_at == d.checked_at && old.failed_ranges == d.failed_ranges)
+    if (!changed && !new_alert && dates_of_check(old) == dates_of_check(d) && old.failed_ranges == d.failed_ranges)
       return {};
     WEIR_TRY(const bool has_passed_again, is_repeated_pass(old, d));
     if (has_passed_again)
-      made.put(records::passed_check{d.warm.data_set, d.warm.piece_id, d.checked_at});
+      made.put(records::passed_check{d.warm.data_set, d.warm.piece_id, d.checked_at, d.check_ended_at,
+                                     d.failures_before_check});
     else
       made.update(before, d);
     if (new_alert)
@@ -272,6 +302,8 @@ std::string objection_to(const deal& d, const check_results& results) {
   const auto graded = grade(d);
   if (graded.has(doubt::faulty) || is_early_copy(d))
     return fault_text(d);
+  if (graded.has(doubt::missing))
+    return "The deal is no longer on chain.";
   if (graded.has(doubt::unpaid | doubt::terminated))
     return graded.has(doubt::unpaid) ? "The rent is not paid." : "The data set was terminated.";
   auto found = results.find(d.uuid);

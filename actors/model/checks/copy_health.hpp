@@ -17,6 +17,7 @@ struct check_result {
   std::optional<bool> faulty;
   std::vector<checked_range> returned{};
   std::optional<checked_range> failed{}; ///< the range at which the check has ended
+  epoch ended = no_epoch;                ///< of a check that has passed
 };
 using check_results = std::map<deal_uuid, check_result>;
 
@@ -26,6 +27,7 @@ struct check_round {
   epoch now = no_epoch;
   /// A provider without a copy of the piece has just answered, so a failure is not that of this node's link.
   bool others_answered = false;
+  std::uint64_t failures_before = 0; ///< see holder_failures.hpp
 };
 
 /// Errors that say nothing about the provider. errc::precondition is the missing key of an encrypted piece.

@@ -1,5 +1,6 @@
 #include "actors/model/checks/failed_ranges.hpp"
 
+#include "actors/model/checks/holder_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/support/subscription.hpp"
 #include "messages/types/units.hpp"
@@ -37,17 +38,19 @@ std::optional<checked_range> failed_range_in(const records::reader& state, const
   return range;
 }
 
-status record_failed_read(const records::reader& state, const address& from, const cid& piece_id,
+status record_failed_read(const records::reader& state, provider& from, const cid& piece_id,
                           const records::facts& fields, transaction_builder& t) {
   const auto range = failed_range_in(state, piece_id, fields);
-  if (!range)
-    return {};
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-  for (auto& d : deals)
-    if (d.provider == from && is_good(d.state) && d.state >= deal_state::activated && add_failed_range(d, *range)) {
+  for (auto& d : deals) {
+    if (d.provider != from.id || grade(d).stage < copy_stage::activated)
+      continue;
+    count_holder_failure(from, d);
+    if (range && add_failed_range(d, *range)) {
       WEIR_TRY(const auto before, state.get<deal>(d.uuid));
       t.update(before, d);
     }
+  }
   return {};
 }
 

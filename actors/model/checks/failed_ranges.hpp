@@ -32,8 +32,9 @@ inline bool is_file_range(const checked_range& range, bool is_compressed) {
   return is_compressed && range.block.empty() && !range.car_head && !range.car_window;
 }
 
-/// Stores that range in the provider's deals of the piece. The check that follows decides whether the copy is failing.
-status record_failed_read(const records::reader& state, const address& from, const cid& piece_id,
+/// Stores that range in the provider's deals of the piece, and counts the failure in `from`, which the caller writes.
+/// The check that follows decides whether the copy is failing.
+status record_failed_read(const records::reader& state, provider& from, const cid& piece_id,
                           const records::facts& fields, transaction_builder& t);
 
 } // namespace weir

@@ -10,8 +10,10 @@
 
 namespace weir {
 
-/// A failed read raises no alarm before the check that follows it. The end of a deal is the risk of its renewal.
-inline constexpr doubt tolerated_by_verdict = doubt::no_recent_check | doubt::failed_range | doubt::expired;
+/// A failed read raises no alarm before the check that follows it. The end of a deal is the risk of its renewal. A
+/// termination raises none before it is final.
+inline constexpr doubt tolerated_by_verdict =
+    doubt::no_recent_check | doubt::failed_range | doubt::expired | doubt::missing;
 
 /// Distinct providers of a piece whose best deal has come at least this far. A deal that is written off is left out.
 struct deal_tally {

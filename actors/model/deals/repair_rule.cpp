@@ -16,9 +16,10 @@ bool is_exempt_from_repair(const deal& d) {
   return !d.replaceable || !d.keep_unsealed;
 }
 
-/// A first failure is no evidence yet: it is often transient, and may be this node's.
-constexpr doubt tolerated_by_repair =
-    doubt::no_recent_check | doubt::failed_check | doubt::wrong_bytes | doubt::failed_range | doubt::shared_operator;
+/// A first failure is no evidence yet: it is often transient, and may be this node's. Nor is a termination
+/// before it is final.
+constexpr doubt tolerated_by_repair = doubt::no_recent_check | doubt::failed_check | doubt::wrong_bytes
+                                      | doubt::failed_range | doubt::shared_operator | doubt::missing;
 
 bool may_return_bytes(const deal& d) {
   return is_good(d.state) && (is_exempt_from_repair(d) || !grade(d).has(doubt::unreadable));

@@ -1,7 +1,10 @@
 #include "actors/model/gate/release_gate.hpp"
 
+#include "actors/model/checks/requests.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/support/held_releases.hpp"
+#include "actors/support/service/directory.hpp"
 
 namespace weir {
 
@@ -19,6 +22,20 @@ release_decision release_gate::hold(std::string_view kind, const std::string& su
 
 release_decision release_gate::keep(std::string_view kind, const std::string& subject) const {
   return hold(kind, subject, {});
+}
+
+release_decision release_gate::allow_confirmed(std::string_view kind, const std::string& subject, release_reason reason,
+                                               confirmation copies) const {
+  if (copies.to_check.empty())
+    return allow(kind, subject, reason);
+  hold(kind, subject, awaits_check);
+  return await_checks(std::move(copies.to_check));
+}
+
+release_decision release_gate::await_checks(std::set<cid> pieces) const {
+  if (env_.directory)
+    env_.directory->notify(confirm_pieces{pieces});
+  return {.held_because = awaits_check, .to_check = std::move(pieces)};
 }
 
 } // namespace weir

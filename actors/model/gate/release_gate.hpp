@@ -5,20 +5,27 @@
 // A decision has three outcomes: a permit; no permit because the copy is simply needed; or no permit with a reason,
 // because the release is due and the evidence for it is missing. The gate lists that last kind in `domain::held`, and
 // the caller asks again when the reason may have ended.
+//
+// A release that relies on copies at providers has them confirmed first (confirmed_copies.hpp). If only a new check is
+// missing, the refusal names the pieces and the gate requests their checks, whose end is the notification
+// `check_passed`.
 #include "actors/support/domain.hpp"
 #include "actors/support/release_permit.hpp"
 #include "messages/types/records.hpp"
 
+#include <set>
+
 namespace weir {
 
 class piece_needs;
+struct confirmation;
 struct twin_evidence;
 struct replication;
 
 struct release_decision {
   std::optional<release_permit> permit{};
   std::string held_because{}; ///< empty unless the release is held back
-  bool needs_check = false;   ///< only a new retrieval check is missing, which the caller should request
+  std::set<cid> to_check{};   ///< set if only new retrieval checks of these pieces are missing
 };
 
 struct deal_policy;
@@ -29,11 +36,6 @@ namespace warm {
 struct set_record;
 }
 
-/// Whether a deal is evidence of a copy: it is active and has no doubt, so it has passed a recent retrieval check.
-bool is_verified_copy(const deal& d, epoch now);
-/// The providers whose copy lacks at most such a check. That is enough where no local copy is given up.
-std::uint32_t count_proven_copies(std::span<const deal> deals, epoch now);
-
 /// Where a piece can be read without a provider: its file on any member, or the source that gives its CAR.
 enum class local_copy : std::uint8_t { none, file, source };
 
@@ -41,12 +43,8 @@ enum class local_copy : std::uint8_t { none, file, source };
 struct warm_evidence {
   bool carries_catalog = false;         ///< a recovery needs the piece although its contents are gone
   local_copy intact = local_copy::none; ///< what was just read
-};
-
-/// What the caller has seen of the providers. The records do not say which came first within an epoch.
-struct recent_retrievals {
-  epoch failed_at = no_epoch;   ///< the last failure at any provider
-  bool is_just_checked = false; ///< the piece has just passed a retrieval check
+  /// The pieces whose parts of the catalog make up for the one that this piece carries.
+  std::vector<cid> catalog_replacements{};
 };
 
 struct surplus_copies {
@@ -71,14 +69,15 @@ public:
   /// The piece's file, which may have no record. `forced` is for `weir offload --force`, and accepts one active deal
   /// without a retrieval check. `is_own_build` says that this node made a file without a record and never used it.
   result<release_decision> piece_file(const cid& piece_id, const deal_policy& policy, bool forced = false,
-                                      bool is_own_build = false, const recent_retrievals& seen = {}) const;
+                                      bool is_own_build = false) const;
   /// The file of a `--no-store` CAR whose providers have downloaded it. Ask only while other work waits for the room.
   /// `source_read` is the outcome of just reading all its bytes from the source. A refusal leaves it to `piece_file`.
   result<release_decision> downloaded_car(const cid& piece_id, const deal_policy& policy,
                                           const status& source_read) const;
   /// The blocks that this node holds for a content that is removed or offloaded. `members` are the contents that `c`
-  /// stands for, if it is the sample of a set.
-  result<release_decision> content_blocks(const content& c, std::span<const content_id> members = {}) const;
+  /// stands for, if it is the sample of a set. `forced` is as for `piece_file`.
+  result<release_decision> content_blocks(const content& c, std::span<const content_id> members = {},
+                                          bool forced = false) const;
 
   // The upkeep of pieces: release_gate_pieces.cpp
 
@@ -105,7 +104,7 @@ public:
 
   // Warm copies: release_gate_warm.cpp
 
-  /// The warm copies of a piece that no content needs, or for which enough others are verified. It adds what it relied
+  /// The warm copies of a piece that no content needs, or for which enough others are confirmed. It adds what it relied
   /// on to `t`, so that a new need or the loss of another copy conflicts.
   result<surplus_copies> warm_copies(const cid& piece_id, const warm_evidence& evidence, transaction_builder& t) const;
   /// The rented piece of a warm deal that has ended.
@@ -121,7 +120,8 @@ public:
   /// The same for every entry and old version that has the content.
   static result<release_permit> remove_versions_of(const records::reader& state, const content_id& id,
                                                    const clock_reading& now);
-  /// For a version that a rule ends. A rule can end millions at once, so this lists nothing as held.
+  /// For a version that a rule ends. A rule can end millions at once, so this lists nothing as held, and the caller
+  /// requests the checks.
   result<version_decision> expire_version(const expiring_version& version, const clock_reading& now) const;
   /// Lists the held versions of one collection or job as one item. An empty reason removes the item.
   void list_held_versions(const std::string& subject, std::string because) const;
@@ -166,6 +166,15 @@ private:
   release_decision allow(std::string_view kind, const std::string& subject, release_reason reason) const;
   release_decision hold(std::string_view kind, const std::string& subject, std::string because) const;
   release_decision keep(std::string_view kind, const std::string& subject) const;
+  /// Allows the release once the copies are confirmed. There must be enough of them.
+  release_decision allow_confirmed(std::string_view kind, const std::string& subject, release_reason reason,
+                                   confirmation copies) const;
+  /// Requests the checks, and returns the refusal that names them.
+  release_decision await_checks(std::set<cid> pieces) const;
+  /// The evidence that these pieces have the catalog as safely as a piece with `old_copies` sound copies.
+  result<confirmation> confirm_catalog(std::span<const cid> replacements, std::uint32_t old_copies) const;
+
+  static constexpr const char* awaits_check = "It waits for a new retrieval check of the copies that stay.";
 
   const domain& env_;
   const records::reader& state_;

@@ -1,9 +1,9 @@
 // The gate's rules for the files of pieces and the blocks of contents.
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
-#include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/exposed_pieces.hpp"
 #include "actors/model/gate/failing_twins.hpp"
@@ -23,11 +23,8 @@ namespace weir {
 
 namespace {
 
-/// The most verified copies that the release of a local copy needs. A content that has one copy needs only that.
-constexpr std::uint32_t max_verified_copies = 2;
-
-/// Providers may have stopped serving since a scheduled check. This is longer than the evictor's hourly retry.
-constexpr epoch_delta max_offload_check_age = epochs_per_day / 12;
+/// The most confirmed copies that the release of a local copy needs. A content that has one copy needs only that.
+constexpr std::uint32_t max_needed_copies = 2;
 
 constexpr const char* chain_not_current = "The node has no current view of the chain, so its deals are no evidence.";
 
@@ -39,12 +36,11 @@ bool is_given_up(const content& c) {
 struct remote_need {
   std::uint32_t copies = 0;     ///< 0 if no content needs the piece
   epoch_delta renew_before = 0; ///< a deal that ends within this time is due for renewal
-  bool is_generated = false;    ///< the owner chose not to store this CAR, which is made from its source
   bool has_own_terms = false;   ///< it was made for one content, which is still in it
 };
 
 result<remote_need> remote_need_of(const records::reader& state, const piece& p, const deal_policy& policy) {
-  remote_need need{.is_generated = datasets::has_car_source(state, p.cid)};
+  remote_need need;
   WEIR_CHECK(each_placed_set(state, p.cid, [&](const content_set& set, std::uint32_t part) {
     const auto& c = set.sample;
     need.has_own_terms = need.has_own_terms || c.terms.own;
@@ -53,7 +49,7 @@ result<remote_need> remote_need_of(const records::reader& state, const piece& p,
                         : p.state == piece_state::retired ? 0
                                                           : std::min(c.copies, p.copies);
     if (copies > 0 && !is_given_up(c)) {
-      need.copies = std::max(need.copies, std::min(copies, max_verified_copies));
+      need.copies = std::max(need.copies, std::min(copies, max_needed_copies));
       need.renew_before = std::max(need.renew_before, policy_for(c.terms, policy).renew_before);
     }
     return true;
@@ -61,39 +57,15 @@ result<remote_need> remote_need_of(const records::reader& state, const piece& p,
   return need;
 }
 
-/// Returns why the deals cannot stand in for the local file, or nothing if they can.
-std::string missing_evidence(const std::vector<deal>& deals, const remote_need& need, epoch now) {
-  std::set<address> verified, lasting;
-  for (const auto& d : deals) {
-    // A sealed-only deal passes no check, so CARs that were generated for such deals would fill the disk.
-    const bool is_sealed_as_asked =
-        need.is_generated && !d.keep_unsealed
-        && grade(d, now).counts(copy_stage::active,
-                                doubt::no_recent_check | doubt::any_check_failure | doubt::failed_range);
-    if (!is_verified_copy(d, now) && !is_sealed_as_asked)
-      continue;
-    verified.insert(d.provider);
-    if (d.end - need.renew_before > now)
-      lasting.insert(d.provider);
-  }
-  if (lasting.size() >= need.copies)
-    return {};
-  if (verified.size() >= need.copies)
-    return "Its deals are due for renewal.";
-  if (std::ranges::any_of(deals, [now](const deal& d) { return grade(d, now).has(doubt::unread); }))
-    return "The node has not read a recent proof of its warm copies.";
-  return std::to_string(verified.size()) + " of the " + std::to_string(need.copies)
-         + " copies that it needs have recently passed a retrieval check.";
-}
-
-/// Whether the deals suffice only with the retrieval checks that are too old for an offload.
-bool relies_on_old_check(std::vector<deal> deals, const remote_need& need, epoch now, const recent_retrievals& seen) {
-  // A check has the date of its start, so a slow one would be too old when it ends.
-  const auto checked_after = seen.is_just_checked
-                                 ? std::ranges::max(deals, {}, &deal::checked_at).checked_at - max_offload_check_age
-                                 : std::max(now - max_offload_check_age, seen.failed_at);
-  const auto is_old = [&](const deal& d) { return is_verified_copy(d, now) && d.checked_at <= checked_after; };
-  return std::erase_if(deals, is_old) != 0 && !missing_evidence(deals, need, now).empty();
+/// Says why too few lasting copies are sound.
+result<std::string> explain_shortage(const domain& env, const records::reader& state, const cid& piece_id,
+                                     const std::vector<deal>& deals, std::uint32_t needed) {
+  WEIR_TRY(const auto found, confirmed_copies(env, state, piece_id, {needed}));
+  if (found.has_enough)
+    return std::string{"Its deals are due for renewal."};
+  if (std::ranges::any_of(deals, [&env](const deal& d) { return grade(d, env.clock->now()).has(doubt::unread); }))
+    return std::string{"The node has not read a recent proof of its warm copies."};
+  return std::to_string(found.sound.size()) + " of the " + std::to_string(needed) + " copies that it needs are sound.";
 }
 
 status check_early_copy(const records::reader& state, const deal& d, epoch now, first_check check) {
@@ -124,7 +96,7 @@ status check_early_piece(const records::reader& state, const cid& piece_id, epoc
   std::set<address> holders;
   for (const auto& d : deals)
     holders.insert(operators.of(d.provider));
-  if (holders.size() < std::max(p.value.copies, max_verified_copies))
+  if (holders.size() < std::max(p.value.copies, max_needed_copies))
     return fail(errc::precondition, "Too few operators have a copy.");
   WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
   if (account && account->value.is_in_debt(now))
@@ -145,16 +117,8 @@ status check_early_release(const records::reader& state, const content& c, epoch
   return {};
 }
 
-bool is_verified_copy(const deal& d, epoch now) {
-  return grade(d, now).counts(copy_stage::active, doubt::none);
-}
-
-std::uint32_t count_proven_copies(std::span<const deal> deals, epoch now) {
-  return count_holders(deals, now, doubt::no_recent_check);
-}
-
 result<release_decision> release_gate::piece_file(const cid& piece_id, const deal_policy& policy, bool forced,
-                                                  bool is_own_build, const recent_retrievals& seen) const {
+                                                  bool is_own_build) const {
   const auto name = piece_id.text();
   WEIR_TRY(const auto p, state_.find<piece>(piece_id));
   if (!p)
@@ -200,22 +164,21 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
     return allow("piece", name, release_reason::forced);
   if (!env_.is_chain_current())
     return hold("piece", name, chain_not_current);
-  auto missing = missing_evidence(deals, need, now);
-  const auto reason = !missing.empty() && has_early_copy ? release_reason::early : release_reason::redundant;
-  if (reason == release_reason::early) {
-    const auto met = check_early_piece(state_, piece_id, now, first_check::required);
-    missing = met ? std::string{} : met.error().message;
+  const auto is_lasting = [&](const deal& d) { return d.end - need.renew_before > now; };
+  WEIR_TRY(auto copies, confirmed_copies(env_, state_, piece_id, {need.copies, is_lasting}));
+  const bool is_early = !copies.has_enough && has_early_copy;
+  if (is_early) {
+    if (const auto met = check_early_piece(state_, piece_id, now, first_check::required); !met)
+      return hold("piece", name, met.error().message);
+    const copy_need all_final{.copies = std::max(p->value.copies, max_needed_copies), .from = copy_stage::activated};
+    WEIR_TRY(copies, confirmed_copies(env_, state_, piece_id, all_final));
   }
-  if (missing.empty()) {
-    WEIR_TRY(missing, find_unread_twins(state_, piece_id, now, twins_));
-  }
+  WEIR_TRY(auto missing, copies.has_enough ? find_unread_twins(state_, piece_id, now, twins_)
+                                           : explain_shortage(env_, state_, piece_id, deals, need.copies));
   if (!missing.empty())
     return hold("piece", name, std::move(missing));
-  if (!p->value.local || !relies_on_old_check(deals, need, now, seen))
-    return allow("piece", name, reason);
-  auto decision = hold("piece", name, "It waits for a new retrieval check of its copies.");
-  decision.needs_check = true;
-  return decision;
+  return allow_confirmed("piece", name, is_early ? release_reason::early : release_reason::redundant,
+                         std::move(copies));
 }
 
 // The source is the evidence and the deals are not, so the view of the chain need not be current.
@@ -237,15 +200,17 @@ result<release_decision> release_gate::downloaded_car(const cid& piece_id, const
                   + (why.value.empty() ? "" : why.value + ": ") + why.message);
 }
 
-result<release_decision> release_gate::content_blocks(const content& c, std::span<const content_id> members) const {
+result<release_decision> release_gate::content_blocks(const content& c, std::span<const content_id> members,
+                                                      bool forced) const {
   const auto& name = c.id.value;
   if (c.local)
     return keep("content", name);
   if (members.empty())
     members = {&c.id, 1};
+  confirmation copies;
   const auto unless_unread = [&](release_reason reason) -> result<release_decision> {
     WEIR_TRY(auto unread, find_unread_twins(state_, members, env_.clock->now(), twins_));
-    return unread.empty() ? allow("content", name, reason) : hold("content", name, std::move(unread));
+    return unread.empty() ? allow_confirmed("content", name, reason, copies) : hold("content", name, std::move(unread));
   };
   if (is_given_up(c)) {
     WEIR_TRY(auto need, find_need_of_twins(state_, members));
@@ -264,15 +229,15 @@ result<release_decision> release_gate::content_blocks(const content& c, std::spa
     if (!env_.is_chain_current())
       return hold("content", name, chain_not_current);
     WEIR_TRY(const auto deals, deals_of_piece(state_, at.piece));
-    const auto now = env_.clock->now();
-    const auto is_held = [now](const deal& d) { // the offload has asked for more, unless it was forced
-      const auto graded = grade(d, now);
-      return graded.is_kept(copy_stage::active) && !graded.has(doubt::unread | doubt::expired);
-    };
-    if (std::ranges::none_of(deals, is_held))
-      return hold("content", name, "No provider has a copy of piece " + at.piece.text() + ".");
+    if (forced && std::ranges::any_of(deals, [](const deal& d) { return grade(d).is_kept(copy_stage::active); }))
+      continue;
+    WEIR_TRY(auto of_piece, confirmed_copies(env_, state_, at.piece, {std::clamp(c.copies, 1U, max_needed_copies)}));
+    if (!of_piece.has_enough)
+      return hold("content", name, "Too few providers have a sound copy of piece " + at.piece.text() + ".");
+    copies.add(std::move(of_piece));
   }
-  return has_files ? allow("content", name, release_reason::redundant) : unless_unread(release_reason::redundant);
+  const auto reason = forced ? release_reason::forced : release_reason::redundant;
+  return has_files ? allow_confirmed("content", name, reason, copies) : unless_unread(reason);
 }
 
 } // namespace weir

@@ -6,6 +6,7 @@
 #include "actors/model/datasets/replication_tables.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/release_gate.hpp"
@@ -19,43 +20,48 @@ namespace {
 
 constexpr const char* awaits_current_chain = "The node's view of the chain is not current.";
 
-/// The copies that providers have of a data set's content.
-struct replicated_copies {
-  std::uint32_t live = 0;  ///< of its best part, including those in progress
-  std::uint32_t sound = 0; ///< of its worst part
-};
-
-result<replicated_copies> replicated_copies_of(const records::reader& state, const content_id& id, epoch now) {
+/// The copies that providers have of the best part of a data set's content, including those in progress.
+result<std::uint32_t> live_copies_of(const records::reader& state, const content_id& id) {
   WEIR_TRY(const auto places, places_of(state, id));
-  replicated_copies found{0, places.parts.empty() ? 0 : UINT32_MAX};
+  std::uint32_t live = 0;
   for (const auto& at : places.parts) {
     WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
     const auto counted = tally(deals_for(id, deals));
-    const auto sound = count_proven_copies(deals_for(id, deals), now);
-    found = {std::max(found.live, counted.good + counted.written_off_deals), std::min(found.sound, sound)};
+    live = std::max(live, counted.good + counted.written_off_deals);
   }
-  return found;
+  return live;
 }
 
-/// Whether `newer`, and the CARs that were added between the two indexes, have `copies` sound copies. Until then the
-/// earlier versions of changed files, which only `old` names, are the only ones with providers.
-result<bool> is_index_as_safe(const records::reader& state, const std::string& dataset_id, const content& old,
-                              const content& newer, std::uint32_t copies, epoch now) {
-  WEIR_TRY(const auto of_index, replicated_copies_of(state, newer.id, now));
-  if (of_index.sound < copies)
-    return false;
+/// Adds the evidence that each part of a data set's content has that many copies on its own terms.
+status confirm_content(const domain& env, const records::reader& state, const content_id& id, std::uint32_t copies,
+                       confirmation& found) {
+  WEIR_TRY(const auto places, places_of(state, id));
+  found.add({.has_enough = copies == 0 || !places.parts.empty()});
+  const copy_need need{copies, [&id](const deal& d) { return d.content == id; }};
+  for (const auto& at : places.parts) {
+    WEIR_TRY(auto of_part, confirmed_copies(env, state, at.piece, need));
+    found.add(std::move(of_part));
+  }
+  return {};
+}
+
+/// The evidence that `newer`, and the CARs that were added between the two indexes, have that many copies. Until then
+/// the earlier versions of changed files, which only `old` names, are the only ones with providers.
+result<confirmation> confirm_index(const domain& env, const records::reader& state, const std::string& dataset_id,
+                                   const content& old, const content& newer, std::uint32_t copies) {
+  confirmation found;
+  WEIR_CHECK(confirm_content(env, state, newer.id, copies, found));
+  if (!found.has_enough)
+    return found;
   WEIR_TRY(const auto generations, datasets::generations_of(state, dataset_id));
   for (const auto& g : generations) {
-    if (!g.value.done())
+    if (!g.value.done() || !found.has_enough)
       continue;
     WEIR_TRY(const auto car, state.find<content>(g.value.content));
-    if (!car || car->value.created <= old.created || car->value.created > newer.created)
-      continue;
-    WEIR_TRY(const auto of_car, replicated_copies_of(state, car->value.id, now));
-    if (of_car.sound < std::min(copies, car->value.copies))
-      return false;
+    if (car && car->value.created > old.created && car->value.created <= newer.created)
+      WEIR_CHECK(confirm_content(env, state, car->value.id, std::min(copies, car->value.copies), found));
   }
-  return true;
+  return found;
 }
 
 /// The job of a kept backup that was written while `old` may have been the current index. Empty if there is none.
@@ -88,8 +94,8 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
   if (!set || set->value.index_content == id || old.value.state == content_state::removed
       || old.value.terms.round.empty())
     return keep(kind, id.value);
-  WEIR_TRY(const auto has, replicated_copies_of(state_, id, env_.clock->now()));
-  if (has.live == 0 && !set->value.wait.index) // an index that waits would leave the data set without one at providers
+  WEIR_TRY(const auto live, live_copies_of(state_, id));
+  if (live == 0 && !set->value.wait.index) // an index that waits would leave the data set without one at providers
     return allow(kind, id.value, release_reason::replaced);
   if (!env_.is_chain_current())
     return hold(kind, id.value, awaits_current_chain);
@@ -101,7 +107,7 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
                 "A backup of the job " + job + " needs this index of " + set->value.name
                     + ", until newer backups replace it.");
 
-  const auto copies = std::min(has.live, std::max(old.value.copies, 1U));
+  const auto copies = std::min(live, std::max(old.value.copies, 1U));
   const bool may_be_in_catalog = catalog.is_on || (catalog.newest.exists() && old.value.created <= catalog.newest.time);
   bool lacks_copies = true;
   for (const auto& other : indexes) {
@@ -113,11 +119,10 @@ result<release_decision> release_gate::replaced_index(const content_id& id, std:
     const bool is_in_catalog = !may_be_in_catalog || (catalog.is_current && mark.rev <= catalog.newest.through);
     if (!is_later || newer.value.copies == 0 || (!is_in_catalog && !lacks_copies))
       continue;
-    WEIR_TRY(const bool is_as_safe,
-             is_index_as_safe(state_, set->value.id, old.value, newer.value, copies, env_.clock->now()));
-    if (is_as_safe && is_in_catalog)
-      return allow(kind, id.value, release_reason::replaced);
-    lacks_copies = lacks_copies && !is_as_safe;
+    WEIR_TRY(auto found, confirm_index(env_, state_, set->value.id, old.value, newer.value, copies));
+    if (found.has_enough && is_in_catalog)
+      return allow_confirmed(kind, id.value, release_reason::replaced, std::move(found));
+    lacks_copies = lacks_copies && !found.has_enough;
   }
   return hold(kind, id.value,
               lacks_copies ? "The new index of " + set->value.name + " and its new CARs have fewer sound copies."
@@ -137,7 +142,7 @@ result<release_decision> release_gate::pruned_car(const content_id& id, std::spa
   if (!set || !is_pruned || car.value.state == content_state::removed)
     return keep(kind, id.value);
   const auto& name = set->value.name;
-  WEIR_TRY(const auto has, replicated_copies_of(state_, id, env_.clock->now()));
+  WEIR_TRY(const auto live, live_copies_of(state_, id));
   if (car.value.terms.round.empty())
     return allow(kind, id.value, release_reason::unwanted);
   if (set->value.state != dataset_state::completed) // the scan may give the same CAR again
@@ -147,25 +152,25 @@ result<release_decision> release_gate::pruned_car(const content_id& id, std::spa
   if (is_node_paused(state_))
     return hold(kind, id.value, awaits_resume);
   WEIR_TRY(const auto options, datasets::options_of(state_, set->value.id));
-  bool has_successor = has.live == 0;
+  confirmation successor{.has_enough = live == 0};
   for (const auto& other : indexes) {
     WEIR_TRY(const auto index, state_.get<content>(other));
     if (index.value.terms.round.empty())
       continue;
     if (std::ranges::count(options.indexes_before_prune, other) > 0)
       return hold(kind, id.value, "An earlier index of " + name + " that is still replicated may need this CAR.");
-    const auto copies = std::min({has.live, std::max(car.value.copies, 1U), std::max(index.value.copies, 1U)});
-    WEIR_TRY(const bool is_as_safe,
-             is_index_as_safe(state_, set->value.id, car.value, index.value, copies, env_.clock->now()));
-    has_successor = has_successor || is_as_safe;
+    const auto copies = std::min({live, std::max(car.value.copies, 1U), std::max(index.value.copies, 1U)});
+    if (!successor.has_enough) {
+      WEIR_TRY(successor, confirm_index(env_, state_, set->value.id, car.value, index.value, copies));
+    }
   }
-  if (!has_successor)
+  if (!successor.has_enough)
     return hold(kind, id.value, "The index of " + name + " and its newer CARs have fewer sound copies.");
   const bool may_be_in_catalog = catalog.is_on || (catalog.newest.exists() && car.value.created <= catalog.newest.time);
   if (may_be_in_catalog && !(catalog.is_current && mark.rev <= catalog.newest.through))
     return hold(kind, id.value,
                 "A recovery would expect this CAR of " + name + ", until the catalog has a newer part.");
-  return allow(kind, id.value, release_reason::unwanted);
+  return allow_confirmed(kind, id.value, release_reason::unwanted, std::move(successor));
 }
 
 result<release_decision> release_gate::unreplicated_car(const content_id& id) const {
@@ -194,13 +199,24 @@ result<release_decision> release_gate::replaced_marker(const content_id& id, boo
     return hold(kind, id.value, "No newer part of the catalog is retrievable.");
   for (const auto& piece_id : replacements) {
     WEIR_TRY(const auto p, state_.get<piece>(piece_id));
-    WEIR_TRY(const auto its_deals, deals_of_piece(state_, piece_id));
     if (p.value.state == piece_state::retired)
       return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " is no longer renewed.");
-    if (count_proven_copies(its_deals, env_.clock->now()) < std::max(std::min(old.sound, p.value.copies), 1U))
-      return hold(kind, id.value, "The part of the catalog in piece " + piece_id.text() + " has fewer sound copies.");
   }
-  return allow(kind, id.value, release_reason::replaced);
+  WEIR_TRY(auto copies, confirm_catalog(replacements, old.sound));
+  if (!copies.has_enough)
+    return hold(kind, id.value, "The newer parts of the catalog have fewer sound copies.");
+  return allow_confirmed(kind, id.value, release_reason::replaced, std::move(copies));
+}
+
+result<confirmation> release_gate::confirm_catalog(std::span<const cid> replacements, std::uint32_t old_copies) const {
+  confirmation found;
+  for (const auto& piece_id : replacements) {
+    WEIR_TRY(const auto p, state_.get<piece>(piece_id));
+    WEIR_TRY(auto of_piece,
+             confirmed_copies(env_, state_, piece_id, {std::max(std::min(old_copies, p.value.copies), 1U)}));
+    found.add(std::move(of_piece));
+  }
+  return found;
 }
 
 result<release_decision> release_gate::lost_car(const std::string& dataset_id, const cid& piece_id, bool is_forced,
@@ -215,8 +231,8 @@ result<release_decision> release_gate::lost_car(const std::string& dataset_id, c
 
 result<release_decision> release_gate::replaced_changes(const content_id& id) const {
   WEIR_TRY(const auto c, state_.get<content>(id));
-  WEIR_TRY(const auto has, replicated_copies_of(state_, id, env_.clock->now()));
-  if (!c.value.terms.round.empty() || has.live != 0) // an equal one was bought earlier
+  WEIR_TRY(const auto live, live_copies_of(state_, id));
+  if (!c.value.terms.round.empty() || live != 0) // an equal one was bought earlier
     return release_decision{};
   return unless_damaged(env_, release_permit{release_reason::replaced});
 }

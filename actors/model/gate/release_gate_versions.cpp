@@ -2,7 +2,7 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/contents/old_place.hpp"
-#include "actors/model/deals/deal_records.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/version_release.hpp"
@@ -20,13 +20,11 @@ enum class version_safety : std::uint8_t { lost, unprotected, in_progress, at_ri
 struct rated_version {
   version_safety safety = version_safety::lost;
   bool local = false;
-  unix_ms kept_until{};     ///< by providers
-  bool is_verified = false; ///< each of its pieces has a copy that has recently passed a retrieval check
+  unix_ms kept_until{}; ///< by providers
 
-  /// A version that is not safe itself may be unreadable unless it is on this node, and may have fewer deals.
-  bool replaces(const rated_version& old) const {
-    return (safety == version_safety::safe && (local || is_verified))
-           || (safety >= old.safety && local && kept_until >= old.kept_until);
+  /// A version that is not safe itself may have fewer deals.
+  bool replaces_locally(const rated_version& old) const {
+    return local && (safety == version_safety::safe || (safety >= old.safety && kept_until >= old.kept_until));
   }
 };
 
@@ -45,38 +43,45 @@ version_safety version_safety_of(data_verdict verdict) {
   }
 }
 
-/// After a long stop the records still call a version safe whose providers have gone meanwhile.
-result<bool> has_verified_pieces(const domain& env, const records::reader& state, const content_id& id) {
-  if (!env.is_chain_current())
-    return false;
+/// The records also call a version safe whose providers have gone since its last check.
+result<confirmation> confirm_version(const domain& env, const records::reader& state, const content_id& id) {
+  confirmation found{.has_enough = env.is_chain_current()};
   WEIR_TRY(const auto places, places_of(state, id));
   for (const auto& at : places.readable()) {
-    WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
-    if (std::ranges::none_of(deals, [&env](const deal& d) { return is_verified_copy(d, env.clock->now()); }))
-      return false;
+    WEIR_TRY(auto of_piece, confirmed_copies(env, state, at.piece, {}));
+    found.add(std::move(of_piece));
   }
-  return true;
+  return found;
 }
 
-result<bool> has_safe_successor(const domain& env, const records::reader& state, const expiring_version& version) {
+/// The evidence of a newer version that is as safe. One that needs no new check is preferred, and then the newest.
+result<confirmation> confirm_successor(const domain& env, const records::reader& state,
+                                       const expiring_version& version) {
   if (version.newer.empty() || std::ranges::find(version.newer, version.entry.content) != version.newer.end())
-    return true;
+    return confirmation{};
   assessor assess_content{state, evidence_of(env.world)};
   const auto rate = [&](const content_id& id) -> result<rated_version> {
     WEIR_TRY(const auto record, content_of_entry(state, id));
     WEIR_TRY(const auto found, assess_content(record));
-    WEIR_TRY(const bool is_verified, record.local ? result<bool>{false} : has_verified_pieces(env, state, id));
-    return rated_version{version_safety_of(found.verdict), record.local, found.dates.kept_until, is_verified};
+    return rated_version{version_safety_of(found.verdict), record.local, found.dates.kept_until};
   };
   WEIR_TRY(const auto old, rate(version.entry.content));
   if (old.safety == version_safety::lost)
-    return true;
+    return confirmation{};
+  confirmation best{.has_enough = false};
   for (const auto& id : version.newer) {
     WEIR_TRY(const auto newer, rate(id));
-    if (newer.replaces(old))
-      return true;
+    if (newer.replaces_locally(old))
+      return confirmation{};
+    if (newer.safety != version_safety::safe)
+      continue;
+    WEIR_TRY(auto found, confirm_version(env, state, id));
+    if (found.has_enough && found.to_check.empty())
+      return found;
+    if (!best.has_enough)
+      best = std::move(found);
   }
-  return false;
+  return best;
 }
 
 /// Returns nothing once the rule, the lock and the protection from append-only keys have passed by both clocks.
@@ -148,12 +153,15 @@ result<version_decision> release_gate::expire_version(const expiring_version& ve
     if (auto wait = wait_for_time(
             {.entry = overwritten->entry, .lead = collections::head_when_replaced(*overwritten).lead}, {}, now))
       return *std::move(wait);
-  WEIR_TRY(const bool is_superseded, has_safe_successor(env_, state_, version));
-  if (!is_superseded)
+  WEIR_TRY(auto successor, confirm_successor(env_, state_, version));
+  if (!successor.has_enough)
     return version_decision{.release = {.held_because = "No newer version is as safe as this one yet."},
                             .waits_for_copies = true};
   if (is_node_paused(state_))
     return version_decision{.release = {.held_because = awaits_resume}};
+  if (!successor.to_check.empty())
+    return version_decision{.release = {.held_because = awaits_check, .to_check = std::move(successor.to_check)},
+                            .waits_for_copies = true};
   return version_decision{unless_damaged(env_, release_permit{release_reason::expired})};
 }
 

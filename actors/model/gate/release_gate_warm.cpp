@@ -5,6 +5,7 @@
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/encryption/archive_records.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/grade/copy_grade.hpp"
@@ -82,10 +83,15 @@ result<warm_needs> warm_needs_of(const records::reader& state, const piece& p, b
   return needs;
 }
 
-/// The deals that stay: the best `copies` verified ones at distinct providers. Empty if there are fewer.
+/// Admits these deals alone.
+std::function<bool(const deal&)> one_of(const std::vector<deal>& deals) {
+  return [&deals](const deal& d) { return std::ranges::contains(deals, d.uuid, &deal::uuid); };
+}
+
+/// The deals that stay: the best `copies` of the sound ones, at distinct providers. Empty if there are fewer.
 std::vector<deal> copies_to_keep(std::vector<deal> deals, const provider_filter& filter, std::uint32_t copies,
-                                 std::span<const warm::set_record> ranked, epoch now) {
-  std::erase_if(deals, [&](const deal& d) { return !is_verified_copy(d, now) || !admits(filter, d.provider); });
+                                 std::span<const warm::set_record> ranked) {
+  std::erase_if(deals, [&](const deal& d) { return !admits(filter, d.provider); });
   std::set<deal_uuid> replaced;
   for (const auto& d : deals)
     replaced.insert(d.replaces);
@@ -100,15 +106,18 @@ std::vector<deal> copies_to_keep(std::vector<deal> deals, const provider_filter&
   return deals.size() == copies ? deals : std::vector<deal>{};
 }
 
-bool has_verified_copy(const std::vector<deal>& deals, epoch now) {
-  return std::ranges::any_of(deals, [now](const deal& d) { return is_verified_copy(d, now); });
-}
-
-/// A content may be readable only through the deals of other terms, so those stay until it has a verified copy.
-bool has_content_without_copy(const warm_needs& needs, const std::vector<deal>& deals, epoch now) {
-  return std::ranges::any_of(needs, [&](const auto& entry) {
-    return entry.second.has_offloaded && !has_verified_copy(deals_for(entry.first, deals), now);
-  });
+/// A content may be readable only through the deals of other terms, so those stay until it has a confirmed copy.
+result<confirmation> confirm_offloaded(const domain& env, const records::reader& state, const cid& piece_id,
+                                       const warm_needs& needs, const std::vector<deal>& deals) {
+  confirmation found;
+  for (const auto& [own, need] : needs) {
+    if (!need.has_offloaded)
+      continue;
+    const auto its_deals = deals_for(own, deals);
+    WEIR_TRY(auto of_terms, confirmed_copies(env, state, piece_id, {1, one_of(its_deals)}));
+    found.add(std::move(of_terms));
+  }
+  return found;
 }
 
 bool is_releasable_copy(const deal& d) {
@@ -135,7 +144,7 @@ std::string why_surplus_stays(const warm_need& need, std::size_t kept, bool carr
     return "A recovery needs the part of the catalog that the piece carries.";
   if (need.copies == 0 && is_relied_on)
     return "Another content can be read only from these copies.";
-  return kept < need.copies ? "Too few of the other copies have recently passed a retrieval check." : "";
+  return kept < need.copies ? "Too few of the other copies are sound." : "";
 }
 
 } // namespace
@@ -152,7 +161,11 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
   const bool is_file_released = evidence.intact == local_copy::file && !p.value.local;
   found.is_waiting = is_file_released;
   WEIR_TRY(auto needs, warm_needs_of(state_, p.value, evidence.intact != local_copy::none && !is_file_released, found));
-  const bool is_relied_on = has_content_without_copy(needs, deals, now);
+  WEIR_TRY(auto without_any, confirm_offloaded(env_, state_, piece_id, needs, deals));
+  const bool is_relied_on = !without_any.has_enough;
+  WEIR_TRY(auto of_catalog, confirm_catalog(evidence.catalog_replacements, tally(deals).sound));
+  const bool carries_catalog = evidence.carries_catalog || !of_catalog.has_enough;
+  without_any.add(std::move(of_catalog));
   std::set<content_id> terms;
   for (const auto& d : deals)
     if (is_releasable_copy(d))
@@ -171,29 +184,35 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
     if (surplus.size() <= need.copies)
       continue;
     WEIR_TRY(const auto ranked, warm::ranked_sets(state_));
-    const auto kept =
-        copies_to_keep(surplus, own.value.empty() ? p.value.providers : provider_filter{}, need.copies, ranked, now);
+    WEIR_TRY(auto candidates, confirmed_copies(env_, state_, piece_id, {need.copies, one_of(surplus)}));
+    const auto kept = copies_to_keep(std::move(candidates.sound),
+                                     own.value.empty() ? p.value.providers : provider_filter{}, need.copies, ranked);
     // The successor of a copy in a stray set is no surplus while it awaits its proof and its check.
     const auto awaits_its_turn = [&kept](const deal& d) {
       return grade(d).is_kept() && std::ranges::find(kept, d.replaces, &deal::uuid) != kept.end();
     };
     found.is_waiting = std::erase_if(surplus, awaits_its_turn) > 0 || found.is_waiting;
-    auto why = why_surplus_stays(need, kept.size(), evidence.carries_catalog, is_relied_on);
+    auto why = why_surplus_stays(need, kept.size(), carries_catalog, is_relied_on);
     if (why.empty())
       why = held_by_damage(env_);
     if (why.empty() && need.copies > 0 && !env_.is_chain_current())
       why = "The node has no current view of the chain, so its other copies are no evidence.";
+    std::erase_if(surplus, [is_kept = one_of(kept)](const deal& d) { return !d.is_warm() || is_kept(d); });
+    if (why.empty() && !surplus.empty()) {
+      WEIR_TRY(auto staying, need.copies == 0 ? result<confirmation>{without_any}
+                                              : confirmed_copies(env_, state_, piece_id, {need.copies, one_of(kept)}));
+      if (!staying.to_check.empty())
+        why = await_checks(std::move(staying.to_check)).held_because;
+    }
     if (!why.empty()) {
       found.is_waiting = found.is_waiting || need.keeps_all.empty();
       held = std::move(why);
       continue;
     }
-    const release_permit permit{need.copies == 0 ? release_reason::unwanted : release_reason::redundant};
-    const auto before = found.permits.size();
     for (const auto& d : surplus)
-      if (d.is_warm() && std::ranges::find(kept, d.uuid, &deal::uuid) == kept.end())
-        found.permits.emplace_back(d.uuid, permit);
-    if (found.permits.size() > before)
+      found.permits.emplace_back(
+          d.uuid, release_permit{need.copies == 0 ? release_reason::unwanted : release_reason::redundant});
+    if (!surplus.empty())
       WEIR_CHECK(require_evidence(state_, kept, need, t));
   }
   hold("warm-copy", piece_id.text(), std::move(held));
@@ -205,8 +224,7 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
 result<release_decision> release_gate::rented_piece(const deal& ended) const {
   const auto& name = ended.uuid.value;
   WEIR_TRY(const auto p, state_.find<piece>(ended.piece));
-  WEIR_TRY(const auto deals, deals_of_piece(state_, ended.piece));
-  if (!p || p->value.local || has_verified_copy(deals, env_.clock->now()))
+  if (!p || p->value.local)
     return allow("warm-copy", name, release_reason::redundant);
   const auto can_do_without = [](const content_set& set, std::uint32_t) {
     return set.sample.state == content_state::removed || set.sample.copies == 0 || set.sample.local;
@@ -214,10 +232,12 @@ result<release_decision> release_gate::rented_piece(const deal& ended) const {
   WEIR_TRY(const bool is_unwanted, each_placed_set(state_, ended.piece, can_do_without));
   WEIR_TRY(const bool is_accounted_for,
            is_unwanted ? are_contents_accounted_for(state_, p->value) : result<bool>{false});
-  if (!is_accounted_for)
-    return hold("warm-copy", name,
-                "The deal has ended, but piece " + ended.piece.text() + " has no other verified copy.");
-  return allow("warm-copy", name, release_reason::unwanted);
+  if (is_accounted_for)
+    return allow("warm-copy", name, release_reason::unwanted);
+  WEIR_TRY(auto copies, confirmed_copies(env_, state_, ended.piece, {}));
+  if (!copies.has_enough)
+    return hold("warm-copy", name, "The deal has ended, but piece " + ended.piece.text() + " has no other sound copy.");
+  return allow_confirmed("warm-copy", name, release_reason::redundant, std::move(copies));
 }
 
 result<release_decision> release_gate::ended_catalog() const {

@@ -4,7 +4,6 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/deal_records.hpp"
-#include "actors/model/gate/release_gate.hpp"
 
 namespace weir {
 
@@ -55,7 +54,7 @@ public:
         if (!sound.insert(id).second)
           continue;
         WEIR_TRY(const auto deals, deals_of_piece(state_, id));
-        if (evidence_.failed_pieces.contains(id) || count_proven_copies(deals, now) == 0)
+        if (evidence_.failed_pieces.contains(id) || count_holders(deals, now, doubt::no_recent_check) == 0)
           return reason(root, "no provider is known to return them.");
       }
       if (why.empty() && !evidence_.read.contains(root))

@@ -41,6 +41,7 @@ copy_grade grade(const deal& d, epoch now) {
   note(doubt::shared_operator, !d.same_operator_as.empty());
   note(doubt::unpaid, d.warm.unpaid);
   note(doubt::terminated, d.is_warm() && d.end != open_end);
+  note(doubt::missing, d.missing_since != no_epoch);
   note(doubt::unchecked, d.checked_at == no_epoch);
   if (now == no_epoch)
     return made;

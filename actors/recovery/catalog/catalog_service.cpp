@@ -88,9 +88,8 @@ private:
       mark(catalog_item);
   }
 
-  /// The check of a piece is also a commit, which the next tick finds.
-  void on_notification(const notification& change) override {
-    if (change.piece.empty() && !held_markers_.empty())
+  void on_notification(const notification& /* change */) override {
+    if (!held_markers_.empty())
       mark(catalog_item);
   }
 

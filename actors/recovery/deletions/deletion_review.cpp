@@ -73,7 +73,7 @@ private:
     if (const auto known = sound_.find(piece_id); known != sound_.end())
       return known->second;
     WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
-    return sound_[piece_id] = count_proven_copies(deals, epoch_);
+    return sound_[piece_id] = count_holders(deals, epoch_, doubt::no_recent_check);
   }
 
   result<bool> is_stored(const content& c) {

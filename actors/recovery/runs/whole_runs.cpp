@@ -113,7 +113,7 @@ result<bool> has_serving_provider(const records::reader& state, const cid& piece
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
   // A run is whole while its bytes can be read, however soon they may be gone.
   constexpr auto tolerated = doubt::no_recent_check | doubt::failed_range | doubt::written_off | doubt::faulty
-                             | doubt::shared_operator | doubt::unpaid | doubt::terminated;
+                             | doubt::shared_operator | doubt::unpaid | doubt::terminated | doubt::missing;
   return std::ranges::any_of(deals, [](const deal& d) { return grade(d).counts(copy_stage::activated, tolerated); });
 }
 

@@ -3,7 +3,7 @@
 // blocks, that sectors are proven, and that operators differ.
 //
 // in:  deal.active and the outcomes of reads (log watch), ticks, requests to check
-//      a piece, or to confirm a content before its last local copy is dropped
+//      a piece, or those of a content before it is offloaded
 // out: ranges from the fetcher, sector queries to the chain, queries to other providers when no holder passes, and one
 //      transaction for each piece whose results are new (copy_health.hpp)
 //
@@ -13,17 +13,11 @@
 // one check a day, and one a week for each deal. A read whose outcome contradicts
 // the provider's last check starts a check of the piece at once.
 // Survives a restart: the results, in the deal records.
-#include "actors/model/checks/options.hpp"
 #include "actors/model/checks/requests.hpp"
-#include "messages/actors/chain.hpp"
-#include "messages/actors/deals.hpp"
-#include "messages/actors/fetch.hpp"
+#include "actors/store/checks/check_runner.hpp"
 
 namespace weir {
 
-class service;
-
-std::shared_ptr<service> make_copy_checker(chain_actor chain, fetcher_actor fetcher, deal_carrier_actor carrier,
-                                           copy_check_options options);
+std::shared_ptr<service> make_copy_checker(check_parts parts);
 
 } // namespace weir

@@ -29,7 +29,8 @@ void prompt_checks::on_read(const event& e) {
   const auto contradicts = [&](const deal& x) {
     return grade(x).has(doubt::failed_check) != has_failed && filecoin::to_text(x.provider) == e.subject;
   };
-  if (std::ranges::none_of(active_deals_of(*owner_.newest(), piece_id).value_or({}), contradicts))
+  if (const auto deals = active_deals_of(*owner_.newest(), piece_id);
+      deals && std::ranges::none_of(*deals, contradicts))
     return;
   after_read_.mark(piece_id);
   if (const auto next = after_read_.take())
@@ -53,8 +54,12 @@ void prompt_checks::add_failed_range(const cid& piece_id, std::vector<checked_ra
 /// Continues with the queue.
 task<nothing> prompt_checks::check_after_reads(std::optional<cid> piece_id) {
   for (; piece_id; piece_id = after_read_.take()) {
-    auto deals = active_deals_of(*owner_.newest(), *piece_id).value_or({});
-    WEIR_AWAIT_RESULT(std::ignore, run_(*piece_id, std::move(deals), {})); // the round records and reports its outcome
+    const auto deals = active_deals_of(*owner_.newest(), *piece_id);
+    if (deals) {
+      WEIR_AWAIT_RESULT(std::ignore, run_(*piece_id, *deals, {})); // the round records and reports its outcome
+    } else {
+      owner_.mark(piece_id->text()); // its scheduled visit reads them again, and fails if it cannot
+    }
     WEIR_AWAIT_CHECK(owner_.delay(read_check_gap));
     after_read_.done(*piece_id);
   }

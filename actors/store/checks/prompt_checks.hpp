@@ -1,18 +1,14 @@
 #pragma once
 // The retrieval checks that do not wait for the schedule: those that a read starts, and those that a caller requests.
 // Part of the copy checker, on its thread. Survives a restart: nothing.
-#include "actors/model/checks/copy_health.hpp"
 #include "actors/model/checks/requests.hpp"
-#include "actors/store/checks/probe.hpp"
+#include "actors/store/checks/check_runner.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/work_queue.hpp"
 
 #include <deque>
 
 namespace weir {
-
-/// Gets the results so far after each provider that passes. It may be null.
-using pass_listener = std::function<void(const check_results&)>;
 
 class prompt_checks {
 public:

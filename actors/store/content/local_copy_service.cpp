@@ -196,7 +196,7 @@ private:
 
   task<nothing> offload(const caller& who, const change_local_copies& request, unit& work,
                         local_copy_outcome& outcome) {
-    if (!request.force && !env().directory->handle_of(confirm_copies::service))
+    if (!request.force && !env().directory->handle_of(check_content_copies::service))
       co_return fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can be "
                                        "run. `weir offload --force` drops it anyway.");
     if (!request.force) {
@@ -213,7 +213,7 @@ private:
   /// For an early offload it only has the results recorded, and the gate's rule judges them at the commit.
   task<nothing> check_copies(content_id id, bool is_early) {
     if (!is_early) {
-      WEIR_AWAIT_CHECK(ask(confirm_copies{id}));
+      WEIR_AWAIT_CHECK(ask(check_content_copies{id}));
       co_return nothing{};
     }
     WEIR_CO_TRY(const auto places, places_of(*newest(), id));

@@ -185,15 +185,16 @@ status release_dropped_blocks(const domain& d, piece_shelf& shelf, const std::st
   else
     crash_point("offload.before_drop");
   WEIR_TRY(const auto members, records::member_ids(*state, *set, set->count));
-  pass.twins.is_exempt = [&ledger, is_forced = pass.forced.contains(key)](const content_id& id) {
-    return is_forced || !ledger.holds_anything(id);
-  };
-  WEIR_TRY(const auto decision, release_gate(d, *state, &pass.twins).content_blocks(set->sample, members));
+  const bool is_forced = pass.forced.contains(key);
+  pass.twins.is_exempt = [&ledger, is_forced](const content_id& id) { return is_forced || !ledger.holds_anything(id); };
+  WEIR_TRY(const auto decision, release_gate(d, *state, &pass.twins).content_blocks(set->sample, members, is_forced));
   std::optional mark{release_mark(*set)};
   if (decision.permit) {
     WEIR_CHECK(ledger.release_copies(*decision.permit, members));
   } else if (std::ranges::any_of(members, [&](const content_id& id) { return ledger.holds_anything(id); })) {
     pass.held.insert(set->sample.id);
+    for (const auto& id : decision.to_check)
+      pass.awaited_checks[id].insert(key);
     mark.reset();
   } else {
     unlist_held_content(d, set->sample.id.value);

@@ -18,6 +18,7 @@ struct block_release_pass {
   twin_evidence twins;
   std::set<std::string> forced; ///< the keys of the sets that were offloaded with `--force`
   held_contents held{};
+  std::map<cid, std::set<std::string>> awaited_checks{}; ///< the keys of the held sets that wait for each piece
 };
 
 /// `is_holder` is true if a member of the set is known to hold blocks, and false if that was not checked.

@@ -1,8 +1,6 @@
 #include "actors/store/local_store/evictor.hpp"
 
-#include "actors/model/checks/requests.hpp"
 #include "actors/model/contents/same_cid.hpp"
-#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/pieces/borrowed.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/content/local_copy_changes.hpp"
@@ -29,17 +27,17 @@ constexpr std::size_t max_listed_sets = 65'536;
 constexpr std::chrono::seconds loss_delay{10};
 
 /// The steps that are due for a piece, as bits.
-enum step : std::uint8_t { shelve = 1, drop = 2, drop_sparse = 4, check_holders = 8, after_check = 16 };
+enum step : std::uint8_t { shelve = 1, drop = 2, drop_sparse = 4, check_holders = 8 };
 
 } // namespace
 
 std::vector<event_kind> evictor::watched_events() {
   using enum event_kind;
-  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued, content_active,
-          content_changed,   piece_built,     piece_restored, piece_retired,    piece_placed,     deal_activated,
-          deal_active,       deal_failed,     deal_rejected,  deal_slashed,     deal_expired,     deal_checked,
-          job_done,          job_failed,      job_cancelled,  member_removed,   replica_stored,   warm_set_changed,
-          piece_offloaded,   retrieval_failed};
+  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued,
+          content_active,    content_changed, piece_built,    piece_restored,   piece_retired,
+          piece_placed,      deal_activated,  deal_active,    deal_failed,      deal_rejected,
+          deal_slashed,      deal_expired,    deal_checked,   job_done,         job_failed,
+          job_cancelled,     member_removed,  replica_stored, warm_set_changed, piece_offloaded};
 }
 
 void evictor::start() {
@@ -93,14 +91,10 @@ task<bool> evictor::release(release_downloaded_car request) {
 
 void evictor::on_event(const event& e) {
   using enum event_kind;
-  if (e.kind == retrieval_failed || (e.kind == deal_checked && fact_of(e, "healthy") == "false"))
-    failed_at_ = env().clock->now();
-  if (!is_ready_ || e.kind == retrieval_failed)
+  if (!is_ready_)
     return;
   if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed)
     ++evidence_events_;
-  if (env().cluster && e.kind == piece_restored) // only the leader can run the check that gives the file up again
-    held_pieces_.insert(cid_of(e.subject));
   if (env().cluster
       && (e.kind == piece_retired
           || (e.kind == replica_stored
@@ -133,7 +127,10 @@ void evictor::on_event(const event& e) {
 void evictor::on_check_passed(const cid& piece_id) {
   ++evidence_events_;
   if (held_pieces_.contains(piece_id))
-    mark_piece(piece_id, drop_sparse | after_check);
+    mark_piece(piece_id, drop_sparse);
+  if (const auto waiting = awaited_checks_.extract(piece_id))
+    for (const auto& key : waiting.mapped())
+      mark_set(key);
 }
 
 /// They may be waiting for copies of the piece that has replaced them.
@@ -158,8 +155,8 @@ void evictor::on_dropped(const std::string& key, bool is_forced) {
     const bool is_group = !records::group_of_key(key).value.empty();
     if (is_group)
       mark_piece(id, drop);
-    if (!is_group
-        || parts_.newest()->get<piece>(id).value_or({}).value.contents > records::max_contents_per_transaction)
+    const auto p = parts_.newest()->get<piece>(id);
+    if (!is_group || !p || p->value.contents > records::max_contents_per_transaction)
       throttle_.request(parts_.owner.self(), env(), id, [this, id] { mark_piece(id, drop_sparse); });
     else
       mark_piece(id, drop_sparse);
@@ -203,7 +200,7 @@ void evictor::on_twins_read(const cid& subject) {
 void evictor::retry_held() {
   twins_.forget_failures();
   downloads_.clear();
-  std::erase_if(checks_, [](const auto& entry) { return !entry.second; });
+  awaited_checks_.clear();
   if (!held_sets_.empty())
     mark(all_sets); // the member that stood for a group may have left it
   for (const auto& id : std::exchange(held_sets_, {}))
@@ -249,6 +246,7 @@ task<nothing> evictor::release_sets(bool all) {
       WEIR_CHECK(release_dropped_blocks(d, *shelf, key, *pass));
     return all ? release_all_dropped_blocks(d, *shelf, *pass) : status{};
   };
+  const auto events_before = evidence_events_;
   WEIR_AWAIT_RESULT(const auto released, parts_.owner.run_blocking(pool_lane::transfer, std::move(release)));
   if (!released) {
     if (!all)
@@ -257,6 +255,11 @@ task<nothing> evictor::release_sets(bool all) {
   }
   while (!pass->held.empty() && held_sets_.size() < max_listed_sets)
     held_sets_.insert(pass->held.extract(pass->held.begin()));
+  for (auto& [id, keys] : pass->awaited_checks) {
+    if (evidence_events_ != events_before) // the check may have ended during the pass
+      std::ranges::for_each(keys, [this](const std::string& key) { mark_set(key); });
+    awaited_checks_[id].merge(keys);
+  }
   twins_.request({}, std::move(pass->twins.unread));
   co_return nothing{};
 }
@@ -292,7 +295,6 @@ task<nothing> evictor::pass_over_piece(cid id) {
                                                       held_pieces_.contains(id)});
   const auto events_before = evidence_events_;
   pass->twins = twins_.take_evidence(id);
-  pass->retrievals = {failed_at_, (steps & after_check) != 0};
   if (const auto read = source_reads_.find(id); read != source_reads_.end()) {
     pass->source_read = read->second;
     if (read->second.ok())
@@ -302,13 +304,9 @@ task<nothing> evictor::pass_over_piece(cid id) {
   if (!parts_.shelf->has_file(id))
     source_reads_.erase(id);
   twins_.request(id, std::move(pass->twins.unread));
-  if (!pass->twins.read.empty() && parts_.shelf->has_file(id)
-      && (pass->needs_check || !parts_.newest()->get<piece>(id).value_or({}).value.local))
-    twins_.keep_evidence(id, std::move(pass->twins.read)); // the check or a reader delays the deletion
-  if (!pass->needs_check)
-    checks_.erase(id);
-  else if (checks_.emplace(id, true).second)
-    parts_.owner.run_detached("checks before an offload", check_copies(id));
+  const auto p = parts_.newest()->get<piece>(id);
+  if (!pass->twins.read.empty() && parts_.shelf->has_file(id) && (pass->needs_check || !p || !p->value.local))
+    twins_.keep_evidence(id, std::move(pass->twins.read));  // the check or a reader delays the deletion
   if (pass->needs_download && downloads_.insert(id).second) // the end of a download causes another pass
     env().directory->notify(restore_piece{id});
   if (!pass->is_held)
@@ -338,21 +336,6 @@ task<nothing> evictor::run_steps(piece_pass pass, unsigned steps) {
   }
   if (!is_present)
     co_return is_present.error();
-  co_return nothing{};
-}
-
-/// The checker records the results, and announces a pass. On a member that does not lead, the requests fail.
-task<nothing> evictor::check_copies(cid id) {
-  std::set<content_id> targets;
-  for (const auto& x : deals_of_piece(*parts_.newest(), id).value_or({}))
-    if (x.state == deal_state::active)
-      targets.insert(x.content);
-  for (const auto& own : targets) {
-    const check_piece_copies request{id, own};
-    WEIR_AWAIT_RESULT(std::ignore, parts_.owner.ask(request));
-  }
-  if (const auto running = checks_.find(id); running != checks_.end())
-    running->second = false;
   co_return nothing{};
 }
 

@@ -5,7 +5,7 @@
 //   block store's own packs.
 // - It makes piece files packs of the block store, and deletes those that nothing needs (piece_eviction.hpp).
 // - It records missing piece files, and has the blocks that were lost with them restored.
-// - It has a piece's copies checked first, and the twin of a duplicate read back (twin_reader.hpp).
+// - It has the twin of a duplicate read back first (twin_reader.hpp).
 // - It offloads borrowed contents again (actors/model/pieces/borrowed.hpp).
 //
 // A start examines every set and every piece. What the gate holds back is tried again after a retrieval check, and
@@ -62,7 +62,6 @@ private:
   task<nothing> survey_pieces();
   task<nothing> pass_over_piece(cid id);
   task<nothing> run_steps(piece_pass pass, unsigned steps);
-  task<nothing> check_copies(cid id);
   bool has_no_file_anywhere(const cid& id) const;
   task<nothing> record_loss(piece_pass pass);
   task<nothing> delete_or_regain(piece_pass pass);
@@ -79,18 +78,16 @@ private:
   std::set<std::string> forced_sets_; ///< those of them that were offloaded with `--force`
   held_contents held_sets_;
   std::set<cid> held_pieces_;
-  std::set<cid> downloads_;     ///< of truncated files, requested since the last retry
-  std::set<cid> forced_pieces_; ///< of forced offloads, until their files are gone
-  std::set<cid> unregistered_;  ///< deleted files whose remaining contents the cluster does not replicate yet
-  /// The pieces whose retrieval check is running (true), or has ended since the last retry.
-  std::map<cid, bool> checks_;
+  std::map<cid, std::set<std::string>> awaited_checks_; ///< the keys of the held sets that wait for each piece
+  std::set<cid> downloads_;                             ///< of truncated files, requested since the last retry
+  std::set<cid> forced_pieces_;                         ///< of forced offloads, until their files are gone
+  std::set<cid> unregistered_; ///< deleted files whose remaining contents the cluster does not replicate yet
   /// A read that has succeeded serves one pass. One that has failed stays as the reason why its file is held.
   std::map<cid, status> source_reads_;
   /// Counts the events that retry only the pieces in `held_pieces_`.
   std::uint64_t evidence_events_ = 0;
   epoch next_retry_ = no_epoch;
-  epoch failed_at_ = no_epoch; ///< of the last failed retrieval or check, at any provider
-  bool is_ready_ = false;      ///< this member has caught up with its cluster
+  bool is_ready_ = false; ///< this member has caught up with its cluster
   bool is_search_due_ = false, has_returned_ = false;
 };
 

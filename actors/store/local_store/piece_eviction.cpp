@@ -103,15 +103,15 @@ result<release_decision> piece_eviction::ask_gate(const records::reader& state) 
   // Where there is no file, only the records and the block index are left to remove.
   const bool has_file = shelf->has_file(id);
   twins.is_exempt = [has_file](const content_id&) { return !has_file; };
-  WEIR_TRY(auto decision, release_gate(d, state, &twins)
-                              .piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id), retrievals));
+  WEIR_TRY(auto decision,
+           release_gate(d, state, &twins).piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id)));
   if (!decision.permit && source_read) {
     WEIR_TRY(auto early, release_gate(d, state).downloaded_car(id, policy, *source_read));
     if (early.permit || !early.held_because.empty())
       decision = std::move(early);
   }
   WEIR_TRY(const auto p, state.find<piece>(id));
-  needs_check = decision.needs_check;
+  needs_check = !decision.to_check.empty();
   is_held = !decision.held_because.empty() && (has_file || (p && p->value.local));
   if (!is_held)
     unlist();
@@ -145,7 +145,7 @@ bool piece_eviction::is_back() {
   if (!p || p->value.local || p->value.state == piece_state::retired || !shelf->has_whole(p->value))
     return false;
   const auto decision = ask_gate(*state);
-  return !decision || !decision->permit || losses.noted(id);
+  return !decision || (!decision->permit && !needs_check) || losses.noted(id);
 }
 
 /// A file has no record if its contents were removed during the build, or its bucket was packed otherwise after a

@@ -41,7 +41,6 @@ struct piece_eviction {
   bool needs_check = false;    ///< the gate waits for a new retrieval check
   twin_evidence twins{};
   std::optional<status> source_read{}; ///< of `release_downloaded_car`
-  recent_retrievals retrievals{};
 
 private:
   result<release_decision> ask_gate(const records::reader& state);

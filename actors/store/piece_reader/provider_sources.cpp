@@ -67,9 +67,9 @@ result<transaction_builder> count_retrieval(const records::reader& state, const 
   bool good = problem.code == errc::none;
   if (!may_be_own_link(problem))
     ++(good ? after.retrievals_ok : after.retrievals_failed);
-  t.update(*p, after);
   if (!good)
-    WEIR_CHECK(record_failed_read(state, from, piece_id, details, t));
+    WEIR_CHECK(record_failed_read(state, after, piece_id, details, t));
+  t.update(*p, after);
   records::facts fields{fact("provider", filecoin::to_text(from)), fact("piece", piece_id)};
   if (!good)
     fields.push_back(fact("message", problem.message));

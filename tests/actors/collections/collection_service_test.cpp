@@ -1,6 +1,7 @@
 // The collections service on a whole node.
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
+#include "actors/collections/version_requests.hpp"
 #include "actors/model/collections/tables.hpp"
 #include "actors/model/ipfs/tables.hpp"
 #include "tests/actors/support/service_fixture.hpp"
@@ -39,6 +40,44 @@ struct collections_service : test::service_fixture {
     return get_upload(*records, begun.collection, begun.path, begun.id).ok();
   }
 };
+
+/// Two versions of a file in different pieces. The newer one is offloaded, and was last checked three hours ago.
+struct offloaded_successor : test::service_fixture {
+  cid newer_piece;
+
+  void SetUp() override {
+    add_providers(2);
+    start();
+    ASSERT_TRUE(request(create_request{.name = "home", .policy = {.versions = true}}));
+    content newer;
+    for (int i = 0; i < 2; ++i) {
+      newer = upload("letter", random_bytes(300'000), {}, 2);
+      ASSERT_TRUE(request(link_request{{{"home"}, "letter"}, newer.id, true}));
+      ASSERT_TRUE(close_global());
+      settle();
+    }
+    ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{{}, newer.id}));
+    newer_piece = get<placement>({newer.id, 0}).piece;
+    pass(epochs_per_day / 8);
+  }
+  std::size_t old_versions_after_pruning() {
+    change_request change{{"home"}};
+    change.policy.keep_last = 1;
+    EXPECT_TRUE(request(change));
+    EXPECT_TRUE(request(prune_request{{"home"}}));
+    return all<entry_version>().size();
+  }
+};
+
+TEST_F(offloaded_successor, replaces_the_old_version_after_a_new_check) {
+  EXPECT_EQ(old_versions_after_pruning(), 0U);
+}
+
+TEST_F(offloaded_successor, does_not_replace_the_old_version_if_its_providers_have_lost_it_since) {
+  for (auto& [id, p] : providers->all)
+    p.pieces.erase(newer_piece);
+  EXPECT_EQ(old_versions_after_pruning(), 1U);
+}
 
 TEST_F(collections_service, hides_the_collections_and_contents_of_other_owners) {
   EXPECT_EQ(request(create_request{"photos"}, ann).error().code, errc::already_exists);

@@ -23,6 +23,19 @@ bool is_followed(const deal& x) {
   return !x.is_warm() && (is_good(x.state) || may_come_late(x));
 }
 
+/// Records that an active deal has left the chain, or with no_epoch that a reorganisation has brought it back. The gate
+/// does not rely on it in between.
+result<transaction_builder> mark_missing(const records::reader& state, const deal_uuid& id, epoch since) {
+  transaction_builder t;
+  WEIR_TRY(const auto before, state.get<deal>(id));
+  if (before.value.state != deal_state::active)
+    return t;
+  auto after = before.value;
+  after.missing_since = since;
+  t.update(before, after);
+  return t;
+}
+
 /// Spread over a day, so that thousands of active deals are not asked for at one head.
 epoch_delta jitter(const deal_uuid& id) {
   return static_cast<epoch_delta>(std::hash<deal_uuid>{}(id) % static_cast<std::size_t>(epochs_per_day));
@@ -74,6 +87,8 @@ void deal_tracker::forget_id(deal_id id, const deal_uuid& of) {
 void deal_tracker::follow(const deal& x) {
   auto [at, added] = deals.try_emplace(x.uuid);
   auto& f = at->second;
+  if (added)
+    f.missing_since = x.missing_since;
   if (f.id != x.id)
     forget_id(f.id, x.uuid);
   if (f.state != x.state && x.state == deal_state::active)
@@ -224,6 +239,12 @@ task<nothing> deal_tracker::commit_move(const deal& x, const verdict& v, const s
   }));
   if (!deals.contains(x.uuid))
     co_return nothing{};
+  // A deal that has reached its end leaves the chain too.
+  if (const auto since = deals[x.uuid].missing_since; since != x.missing_since && since < x.end) {
+    WEIR_AWAIT_CHECK(commit([&](const records::reader& state) { return mark_missing(state, x.uuid, since); }));
+    if (since == no_epoch)
+      env().directory->publish({notification::kind::check_passed, x.piece});
+  }
   if (facts.id == deal_id{}) { // the chain node may only have been behind
     deals[x.uuid].missing_since = no_epoch;
     candidates.try_emplace(x.id, candidate{x.provider, x.publish_message, head});

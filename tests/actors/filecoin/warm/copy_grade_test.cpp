@@ -2,7 +2,7 @@
 #include "actors/model/grade/copy_grade.hpp"
 
 #include "actors/model/deals/repair_rule.hpp"
-#include "actors/model/gate/release_gate.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/warm/pull_sources.hpp"
 #include "tests/actors/filecoin/warm/warm_fixture.hpp"
@@ -39,6 +39,7 @@ struct copy_grades : warm_fixture {
       {"unchecked", [](deal& d) { d.checked_at = no_epoch; }},
       {"old-check", [this](deal& d) { d.checked_at = now - max_check_age - 1; }},
       {"unread", [this](deal& d) { d.warm.proven_at = now - 3 * epochs_per_day; }},
+      {"missing", [this](deal& d) { d.missing_since = now; }},
   };
 
   /// Returns the evidence with which the copy still counts. Several kinds together must count only if each does.
@@ -66,40 +67,39 @@ struct copy_grades : warm_fixture {
   unsigned step = 1;
 };
 
-TEST_F(copy_grades, the_gate_tolerates_nothing_when_it_gives_up_a_local_copy) {
-  EXPECT_EQ(tolerated_by([this](const deal& d) { return is_verified_copy(d, now); }), "");
-}
-
-TEST_F(copy_grades, the_gate_needs_no_check_of_a_replacement_for_an_index_or_a_catalog_part) {
-  EXPECT_EQ(tolerated_by([this](const deal& d) {
-              return count_proven_copies({&d, 1}, now) == 1;
-            }),
-            "unchecked old-check");
+TEST_F(copy_grades, the_gate_tolerates_nothing_and_asks_for_a_check_where_that_is_all_that_is_missing) {
+  step = 37; // each combination is a commit
+  const auto confirm = [this](const deal& d) {
+    save(d);
+    return *confirmed_copies(env(), *store->snapshot(), held.cid, {});
+  };
+  EXPECT_EQ(tolerated_by([&](const deal& d) { return confirm(d).has_enough && confirm(d).to_check.empty(); }), "");
+  EXPECT_EQ(tolerated_by([&](const deal& d) { return confirm(d).has_enough; }), "unchecked old-check");
 }
 
 TEST_F(copy_grades, the_verdict_waits_for_the_check_after_a_failed_read) {
   EXPECT_EQ(tolerated_by([this](const deal& d) {
               return count_holders({&d, 1}, now, tolerated_by_verdict) == 1;
             }),
-            "failed-range unchecked old-check");
+            "failed-range unchecked old-check missing");
   EXPECT_EQ(tolerated_by([](const deal& d) {
               return tally({&d, 1}).sound == 1;
             }),
-            "failed-range unchecked old-check unread");
+            "failed-range unchecked old-check unread missing");
 }
 
 TEST_F(copy_grades, a_repair_needs_more_than_a_first_failure_or_old_evidence) {
   EXPECT_EQ(tolerated_by([this](const deal& d) {
               return repair::count_copies({&d, 1}, now).readable == 1;
             }),
-            "failed-once failed-range shared-operator unchecked old-check unread");
+            "failed-once failed-range shared-operator unchecked old-check unread missing");
 }
 
 TEST_F(copy_grades, a_pull_uses_any_copy_that_has_not_failed_its_check) {
   EXPECT_EQ(tolerated_by([](const deal& d) {
               return !warm::pull_sources({&d, 1}).empty();
             }),
-            "written-off failed-range faulty shared-operator unpaid unchecked old-check unread");
+            "written-off failed-range faulty shared-operator unpaid unchecked old-check unread missing");
 }
 
 TEST_F(copy_grades, reuse_tolerates_only_old_evidence) {

@@ -45,30 +45,54 @@ TEST_F(local_release, a_file_waits_for_a_new_check_if_the_last_one_was_hours_ago
   second.checked_at = now - epochs_per_day / 8;
   save(second);
   EXPECT_FALSE(ask(env()).permit);
-  EXPECT_TRUE(ask(env()).needs_check);
+  EXPECT_EQ(ask(env()).to_check, std::set{held.cid});
   EXPECT_TRUE(ask(env(), true).permit);
   add_copy(3);
   EXPECT_TRUE(ask(env()).permit);
 }
 
-TEST_F(local_release, a_file_waits_for_a_new_check_if_a_provider_has_failed_since_the_last) {
-  const auto checked_at = add_copy(2).checked_at;
-  const auto d = env();
-  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {checked_at - 1})->permit);
-  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {checked_at})->needs_check);
-  EXPECT_TRUE(release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {checked_at, true})->permit);
+TEST_F(local_release, a_file_waits_for_new_checks_if_a_holder_has_failed_since_the_last) {
+  const auto first = add_copy(1), second = add_copy(2);
+  save(provider{.id = second.provider});
+  held = piece_number(2);
+  save(held);
+  auto of_other_piece = add_copy(3);
+  of_other_piece.provider = second.provider;
+  save(of_other_piece);
+  held = piece_number(1);
+  EXPECT_TRUE(ask(env()).permit);
+  check(of_other_piece, {errc::unreachable, "It does not answer."}); // in the epoch of the checks that have passed
+  EXPECT_EQ(ask(env()).to_check, std::set{held.cid});
+  check(first);
+  EXPECT_FALSE(ask(env()).permit);
+  check(second);
+  EXPECT_TRUE(ask(env()).permit);
+  check(of_other_piece, {errc::unreachable, "It does not answer."});
+  EXPECT_TRUE(ask(env()).permit) << "a copy that keeps failing is no news";
 }
 
 TEST_F(local_release, a_check_that_has_just_ended_counts_however_long_it_took) {
+  auto second = add_copy(2);
+  second.checked_at = now - epochs_per_day;
+  save(second);
+  EXPECT_FALSE(ask(env()).permit);
+  second.check_ended_at = now - 1;
+  save(second);
+  EXPECT_TRUE(ask(env()).permit);
+}
+
+TEST_F(local_release, a_deletion_that_is_resumed_needs_a_new_check_too) {
   add_copy(2);
-  for (auto copy : deals_of_piece(*store->snapshot(), held.cid).value_or({})) {
-    copy.checked_at = now - epochs_per_day;
-    save(copy);
-  }
-  const auto d = env();
-  EXPECT_TRUE(ask(d).needs_check);
-  EXPECT_TRUE(
-      release_gate(d, *store->snapshot()).piece_file(held.cid, {}, false, false, {.is_just_checked = true})->permit);
+  held.local = false;
+  save(held);
+  const auto may_release_blocks = [this] {
+    return release_gate(env(), *store->snapshot()).content_blocks(offloaded)->permit.has_value();
+  };
+  EXPECT_TRUE(ask(env()).permit);
+  EXPECT_TRUE(may_release_blocks());
+  now = now + epochs_per_day / 8;
+  EXPECT_FALSE(ask(env()).permit);
+  EXPECT_FALSE(may_release_blocks());
 }
 
 TEST_F(local_release, a_copy_with_an_old_proof_does_not_stand_in_for_the_file) {
@@ -145,6 +169,14 @@ TEST_F(early_release, needs_every_copy_to_be_final_and_checked) {
   add_copy(3, deal_state::activated);
   EXPECT_TRUE(is_refused());
   EXPECT_TRUE(admits(first_check::pending));
+}
+
+TEST_F(early_release, keeps_the_file_until_its_checks_are_new) {
+  now = now + epochs_per_day / 8;
+  EXPECT_FALSE(ask(env()).permit);
+  check(load<deal>(deal_uuid{"copy1"}));
+  check(copy);
+  EXPECT_TRUE(ask(env()).permit);
 }
 
 TEST_F(early_release, needs_open_sets_with_current_proofs) {

@@ -28,10 +28,11 @@ struct warm_move : warm_fixture {
 
 TEST_F(warm_move, ends_only_when_every_new_copy_is_verified_and_recoverable) {
   EXPECT_TRUE(finish().empty());
-  auto unchecked = add_copy(2), terminated = unchecked;
+  auto unchecked = add_copy(2), terminated = unchecked, checked_earlier = unchecked;
+  checked_earlier.checked_at = now - epochs_per_day / 8;
   unchecked.checked_at = no_epoch;
   terminated.end = now + epochs_per_day;
-  for (const auto& second : {unchecked, terminated}) {
+  for (const auto& second : {unchecked, terminated, checked_earlier}) {
     save(second);
     EXPECT_TRUE(finish().empty());
   }

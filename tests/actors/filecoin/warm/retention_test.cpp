@@ -60,6 +60,7 @@ TEST_F(warm_retention, a_copy_with_any_defect_stands_in_for_no_other) {
       [](deal& d) { d.state = deal_state::activated; },
       [](deal& d) { d.checked_at = no_epoch; },
       [this](deal& d) { d.checked_at = now - 15 * epochs_per_day; },
+      [this](deal& d) { d.checked_at = now - epochs_per_day / 8; },
       [this](deal& d) { d.warm.proven_at = now - 3 * epochs_per_day; },
       [](deal& d) { d.check_problem.code = errc::unreachable; },
       [](deal& d) { d.faulty_since = epoch{1}; },
@@ -76,6 +77,33 @@ TEST_F(warm_retention, a_copy_with_any_defect_stands_in_for_no_other) {
   }
   add_copy(3);
   EXPECT_EQ(kept(), "13");
+}
+
+TEST_F(warm_retention, a_surplus_copy_stays_if_a_new_check_shows_that_another_has_stopped_serving) {
+  add_content("a", 2);
+  const auto first = add_copy(1), second = add_copy(2), third = add_copy(3);
+  now = now + epochs_per_day / 8;
+  EXPECT_EQ(kept(), "123");
+  check(first);
+  check(second, {errc::unreachable, "It does not answer."});
+  check(third);
+  EXPECT_EQ(kept(), "13");
+}
+
+TEST_F(warm_retention, a_dead_piece_with_a_part_of_the_catalog_stays_until_the_newer_part_is_confirmed) {
+  const auto dead = held;
+  held = piece_number(2);
+  save(held);
+  const warm_evidence evidence{.catalog_replacements = {held.cid}};
+  const auto newer = add_copy(3);
+  held = dead;
+  remove_content(add_content("a", 2));
+  add_copy(1);
+  drop_promise(piece_state::retired);
+  now = now + epochs_per_day / 8;
+  EXPECT_TRUE(warm::release_copies(env(), *store->snapshot(), held.cid, evidence, outcome)->empty());
+  check(newer);
+  EXPECT_FALSE(warm::release_copies(env(), *store->snapshot(), held.cid, evidence, outcome)->empty());
 }
 
 TEST_F(warm_retention, a_removal_conflicts_with_a_change_of_a_copy_that_stays) {
@@ -211,7 +239,11 @@ TEST_F(warm_retention, the_piece_of_an_ended_deal_stays_rented_while_it_is_the_o
   const auto d = env();
   EXPECT_FALSE(release_gate(d, *store->snapshot()).rented_piece(ended)->permit);
   EXPECT_FALSE(release_gate(d, *store->snapshot()).warm_set(set_at(1), {ended})->permit);
-  add_copy(2);
+  auto other = add_copy(2);
+  other.checked_at = now - epochs_per_day / 8;
+  save(other);
+  EXPECT_FALSE(release_gate(d, *store->snapshot()).rented_piece(ended)->permit);
+  check(other);
   EXPECT_TRUE(release_gate(d, *store->snapshot()).rented_piece(ended)->permit);
   EXPECT_TRUE(release_gate(d, *store->snapshot()).warm_set(set_at(1), {ended})->permit);
   EXPECT_TRUE(held_back->list().empty());

@@ -1,6 +1,9 @@
 #pragma once
 // A record store with one warm piece, for the rules that decide about its copies.
+#include "actors/model/checks/copy_health.hpp"
+#include "actors/model/checks/holder_failures.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/deal_records.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/support/domain.hpp"
 #include "actors/support/held_releases.hpp"
@@ -101,6 +104,13 @@ struct warm_fixture : ::testing::Test {
     save(made);
     save(placement{made.id, 0, 1, held.cid, 0, 0, 1000, made.cid});
     return made;
+  }
+
+  /// Records a retrieval check of one copy, which begins and ends at `now`.
+  void check(const deal& copy, const problem& outcome = {}) {
+    check_round round{copy.piece, {{copy.uuid, {.retrieval = outcome, .ended = now}}}, now};
+    round.failures_before = *failures_of_holders(*store->snapshot(), *deals_of_piece(*store->snapshot(), copy.piece));
+    apply(record_checks(*store->snapshot(), round, {}));
   }
 
   /// A copy at provider `number`, named "copy" and that number. An active one is proven and checked.

@@ -324,7 +324,8 @@ TEST_F(contents, a_start_finds_thirty_thousand_offloaded_ones_in_one_piece) {
   const auto first = upload("one of many", data).id;
   ASSERT_TRUE(close_global());
   settle();
-  ASSERT_TRUE(ask_service(*this, confirm_copies{first})); // the release gate keeps the file without checked copies
+  ASSERT_TRUE(
+      ask_service(*this, check_content_copies{first})); // the release gate keeps the file without checked copies
   auto away = get<content>(first);
   auto place = all<placement>().at(0);
   fell();

@@ -93,16 +93,19 @@ TEST_F(buckets_with_copies, what_is_promised_more_later_does_not_give_it_to_its_
   EXPECT_TRUE(std::ranges::any_of(said->sentences, [](auto& s) { return s.find("more copies") != s.npos; }));
   restart();
   ASSERT_TRUE(close_global());
+  for (auto& [id, p] : providers->all)
+    p.hides = true;
   settle();
   EXPECT_EQ(get<content>(dear.id).state, content_state::active);
-  EXPECT_TRUE(get<content>(dear.id).local) << "the old deals were checked, and the new ones were not";
+  EXPECT_TRUE(get<content>(dear.id).local) << "the old deals have passed a check, and the new ones have not";
+  for (auto& [id, p] : providers->all)
+    p.hides = false;
   transaction_builder checks; // one fails, which leaves as many copies as the old piece has
   for (auto d : all<deal>()) {
     if (d.piece == together)
       continue;
-    d.checked_at = chain->head;
-    if (checks.empty())
-      d.check_problem = {errc::timeout, "No answer."};
+    d.check_problem = checks.empty() ? problem{errc::timeout, "No answer."} : problem{};
+    d.failed_ranges.clear();
     checks.update(*records->snapshot()->get<deal>(d.uuid), d);
   }
   ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, checks.take()));

@@ -1,6 +1,7 @@
 // What was offloaded is repaired and renewed: its piece is fetched back, and
 // stays until the new provider has it.
 #include "tests/actors/support/domain_fixture.hpp"
+#include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
 namespace {
@@ -67,6 +68,98 @@ TEST_F(offloaded, it_stays_while_its_deals_are_renewed) {
   live(2);
   EXPECT_EQ(deal_states()[deal_state::active], 4);
   EXPECT_FALSE(fs::exists(file()));
+}
+
+/// The records of an offload whose deletion was interrupted, with checks that have just passed.
+struct resumed_offload : offloaded {
+  void SetUp() override {
+    offloaded::SetUp();
+    options.checks.scheduled = true;
+    add_providers(2);
+    start();
+    upload("away", random_bytes(300'000), {}, 2);
+    ASSERT_TRUE(close_global());
+    settle();
+    piece_id = all<piece>().at(0).cid;
+  }
+  void record_offload_and_restart() {
+    const auto stored_content = *records->snapshot()->get<content>(all<content>().at(0).id);
+    const auto stored_piece = *records->snapshot()->get<piece>(piece_id);
+    auto c = stored_content.value;
+    auto p = stored_piece.value;
+    c.local = p.local = false;
+    records::transaction_builder t;
+    t.update(stored_content, c);
+    t.update(stored_piece, p);
+    ASSERT_TRUE(records->commit(t.take(), unix_ms{wall}));
+    restart();
+    live(2);
+  }
+  void stop_serving() {
+    for (auto& [id, p] : providers->all)
+      p.hides = true;
+  }
+  void dress(tree_parts& parts) override {
+    parts.fetcher = own_link = sys.spawn([this](fetcher_actor::pointer me) -> fetcher_actor::behavior_type {
+      return {[this, me](const fetch_range& q) -> caf::result<chunk> {
+        if (is_overloaded)
+          return to_caf(fail(errc::overloaded, "Too many downloads are running."));
+        return me->delegate(fetcher, q);
+      }};
+    });
+  }
+  void undress() override { stop(std::exchange(own_link, {})); }
+
+  fetcher_actor own_link;
+  bool is_overloaded = false;
+};
+
+TEST_F(resumed_offload, checks_each_copy_once_and_then_deletes_the_file) {
+  pass(epochs_per_day / 8);
+  const auto ranges_before = providers->ranges;
+  ASSERT_GT(ranges_before, 0); // of one check of each copy
+  record_offload_and_restart();
+  EXPECT_FALSE(fs::exists(file()));
+  EXPECT_EQ(providers->ranges, 2 * ranges_before);
+}
+
+TEST_F(resumed_offload, keeps_the_file_if_the_providers_have_stopped_serving_since_their_checks) {
+  pass(epochs_per_day / 8);
+  stop_serving();
+  record_offload_and_restart();
+  EXPECT_TRUE(fs::exists(file()));
+  EXPECT_TRUE(get<piece>(piece_id).local);
+}
+
+TEST_F(resumed_offload, keeps_the_file_after_a_restart_if_a_provider_has_failed_for_another_piece) {
+  const auto other = upload("other", random_bytes(300'000), {}, 2);
+  ASSERT_TRUE(close_global());
+  settle();
+  stop_serving();
+  ASSERT_FALSE(read_all(other.id, read_from::provider));
+  record_offload_and_restart();
+  EXPECT_TRUE(fs::exists(file()));
+}
+
+TEST_F(resumed_offload, reports_a_check_that_cannot_run_and_tries_it_again) {
+  pass(epochs_per_day / 8);
+  is_overloaded = true;
+  record_offload_and_restart();
+  EXPECT_TRUE(fs::exists(file()));
+  EXPECT_EQ(failing_services(*this), std::set<std::string>{"copy_confirmer"});
+  is_overloaded = false;
+  live(10);
+  EXPECT_FALSE(fs::exists(file()));
+  EXPECT_EQ(failing_services(*this), std::set<std::string>{});
+}
+
+TEST_F(resumed_offload, keeps_the_file_while_a_termination_is_not_final) {
+  chain->finality = 900;
+  chain->slash(all<deal>().at(0).id);
+  live(2);
+  ASSERT_EQ(deal_states()[deal_state::active], 2);
+  record_offload_and_restart();
+  EXPECT_TRUE(fs::exists(file()));
 }
 
 /// As older versions left it.

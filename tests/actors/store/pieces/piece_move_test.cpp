@@ -162,6 +162,8 @@ TEST_F(moving_contents, keep_the_old_piece_until_the_new_one_is_as_well_checked)
     transaction_builder t;
     for (auto d : deals_of(id)) {
       d.checked_at = chain->head;
+      d.check_problem = {};
+      d.failed_ranges.clear();
       t.update(*records->snapshot()->get<deal>(d.uuid), d);
     }
     apply(std::move(t));
@@ -170,9 +172,13 @@ TEST_F(moving_contents, keep_the_old_piece_until_the_new_one_is_as_well_checked)
   record_checks(old.piece);
   come_to(options.deals.renew_before);
   ASSERT_TRUE(close_global());
+  for (auto& [id, p] : providers->all)
+    p.hides = true;
   settle();
   ASSERT_EQ(get<piece>(new_piece()).state, piece_state::placed);
   EXPECT_TRUE(places().old);
+  for (auto& [id, p] : providers->all)
+    p.hides = false;
   record_checks(new_piece());
   live(1);
   EXPECT_EQ(get<piece>(old.piece).state, piece_state::retired);
