@@ -15,8 +15,9 @@ namespace {
 constexpr std::uint64_t flow_revisions = 5000;
 constexpr std::int64_t flow_kept_ms = 24LL * 3600 * 1000;
 constexpr const char* checkpoint_table = "summary";
-constexpr const char* checkpoint_key = "checkpoint-2";
-constexpr const char* earlier_checkpoint_key = "checkpoint"; ///< lacks the encrypted sums and the lost contents
+constexpr const char* checkpoint_key = "checkpoint-3";
+/// The first lacks the encrypted sums and the lost contents. The second can lack the contents that a recovery wrote.
+constexpr std::array earlier_checkpoint_keys{"checkpoint", "checkpoint-2"};
 
 struct checkpoint_row {
   std::string name;
@@ -112,6 +113,21 @@ result<std::optional<records::content_set>> summarized_set(const records::reader
                                             std::move(group.piece)}};
 }
 
+/// The revision to count at, before the journal gives the flow. A recovery copies rows table by table, so until its
+/// last transaction a content can lack its group and its index rows, and would be missed.
+result<revision> first_counted_revision(const records::record_store& store) {
+  const auto head = store.head();
+  auto first = std::max(store.oldest(), revision{head.value - std::min(head.value, flow_revisions)});
+  for (auto after = first; after < head;) {
+    WEIR_TRY(const auto log, store.read_log(after));
+    for (const auto& t : log)
+      if (std::ranges::contains(t->events, event_kind::node_recovered, &event::kind))
+        first = t->rev;
+    after = log.empty() ? head : log.back()->rev;
+  }
+  return first;
+}
+
 } // namespace
 
 /// What the contents and placements add to the totals. It is only a cache: one that does not fit the journal or this
@@ -179,8 +195,9 @@ void tally::save_checkpoint(std::uint64_t min_contents) {
     for (const auto& [owner, moved] : each.bytes)
       saved.flow.push_back(
           {{}, owner, {static_cast<std::uint64_t>(each.begins), moved[0], moved[1], moved[2], moved[3]}});
-  const std::array rows{records::local_mutation{checkpoint_table, checkpoint_key, records::encode(saved)},
-                        records::local_mutation{checkpoint_table, earlier_checkpoint_key, std::nullopt}};
+  std::vector<records::local_mutation> rows{{checkpoint_table, checkpoint_key, records::encode(saved)}};
+  for (const auto* key : earlier_checkpoint_keys)
+    rows.push_back({checkpoint_table, key, std::nullopt});
   if (const auto written = store_->local_write(rows, records::durability::lazy); !written)
     spdlog::warn("Cannot save the summary's checkpoint, so the next start is slower: {}", to_string(written.error()));
 }
@@ -295,8 +312,8 @@ status tally::load_running_jobs(const records::reader& r) {
 status tally::load_with_flow(records::record_store& store, unix_ms now) {
   store_ = &store;
   if (!load_checkpoint()) {
-    const auto head = store.head().value;
-    const auto then = store.view_at(revision{std::max(store.oldest().value, head - std::min(head, flow_revisions))});
+    WEIR_TRY(const auto first, first_counted_revision(store));
+    const auto then = store.view_at(first);
     if (!then)
       return load(*store.snapshot());
     WEIR_CHECK(load(**then));

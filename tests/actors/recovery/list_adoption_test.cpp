@@ -1,11 +1,16 @@
 // Recovers from pieces that the test writes itself, for the cases that a node cannot be made to produce on demand.
 #include "actors/collections/version_reads.hpp"
+#include "actors/health/summary/tally.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/rebuild/rebuild.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/encrypted/piece_regenerator.hpp"
 #include "storage/encrypted/piece_writer.hpp"
+#include "storage/hash/digest.hpp"
+#include "storage/pieces/piece_cid.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <gtest/gtest.h>
@@ -183,6 +188,54 @@ TEST_F(list_adoption, a_long_list_takes_several_transactions) {
   store_list(5, many);
   EXPECT_EQ(recover().size(), many.size());
   EXPECT_EQ(found.entries, many.size());
+}
+
+/// A catalog whose groups of contents take several transactions to replay.
+struct recovered_totals : list_adoption {
+  static constexpr std::uint64_t count = 600;
+
+  recovered_totals() {
+    const auto old = *records::record_store::open(folder / "old");
+    records::transaction_builder rows;
+    for (std::uint64_t i = 0; i < count; ++i)
+      rows.create(content{.id = content_id{std::to_string(i)},
+                          .owner = owner_id{"local"},
+                          .name = std::string(5000, 'n'),
+                          .cid = root_of("file"),
+                          .size = 1});
+    EXPECT_TRUE(records::group_contents(*old->snapshot(), rows));
+    auto in_order = rows.take();
+    std::ranges::stable_sort(in_order.mutations, {}, &mutation::table);
+    store_part(0, 7, records::transaction_builder{std::move(in_order)});
+    recover();
+  }
+
+  std::uint64_t bytes_after_a_start() const {
+    health::tally totals;
+    EXPECT_TRUE(totals.load_with_flow(*store, {}));
+    return totals.summary(local_operator).contents.bytes;
+  }
+};
+
+TEST_F(recovered_totals, count_every_content) {
+  EXPECT_EQ(bytes_after_a_start(), count);
+}
+
+TEST_F(recovered_totals, ignore_the_checkpoint_of_a_version_that_counted_from_the_middle_of_the_recovery) {
+  health::tally earlier{1};
+  ASSERT_TRUE(earlier.load_with_flow(*store, {}));
+  ASSERT_TRUE(earlier.load(**store->view_at(revision{1})));
+  earlier.apply(*store->read_log(revision{store->head().value - 1})->front());
+  earlier.prepare_stop();
+  ASSERT_NE(earlier.summary(local_operator).contents.bytes, count);
+  std::vector<records::local_mutation> renamed;
+  ASSERT_TRUE(store->local_scan("summary", {}, [&renamed](std::string_view key, std::string_view value) {
+    renamed = {{"summary", std::string{key}, std::nullopt}, {"summary", "checkpoint-2", std::string{value}}};
+    return true;
+  }));
+  ASSERT_FALSE(renamed.empty());
+  ASSERT_TRUE(store->local_write(renamed, records::durability::lazy));
+  EXPECT_EQ(bytes_after_a_start(), count);
 }
 
 } // namespace

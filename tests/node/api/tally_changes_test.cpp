@@ -121,7 +121,7 @@ TEST(tally_changes, followed_and_restored_totals_equal_counted_ones) {
     ASSERT_EQ(totals_of(restored), totals_of(counted)) << step;
     followed = std::move(restored);
   }
-  EXPECT_TRUE(*store->local_find("summary", "checkpoint-2"));
+  EXPECT_TRUE(*store->local_find("summary", "checkpoint-3"));
 }
 
 } // namespace weir::tally_changes
