@@ -174,9 +174,9 @@ private:
       is_deleted_ = is_deleted_ || (v.latest && v.delete_marker);
       if (v.is_current())
         note_kept(v.entry);
-      files_ += v.delete_marker ? 0 : 1;
-      old_files_ += v.delete_marker || v.is_current() ? 0 : 1;
-      return files_ < enough;
+      if (!v.delete_marker)
+        newer_.add(v.is_current());
+      return newer_.all < enough;
     }));
     for (const auto sequence : range.kept) {
       WEIR_TRY(const auto kept, state_.find<entry_version>({policy_.collection, range.path, ~sequence}));
@@ -201,23 +201,6 @@ private:
     return decision.release.permit;
   }
 
-  /// When the rules end an old version.
-  std::optional<unix_ms> removal_time(const found_version& old) const {
-    const auto by_lifecycle = noncurrent_expiry(policy_, old, old_files_);
-    const auto& rule = policy_.keep;
-    if (rule.keeps_all() || files_ < rule.last)
-      return by_lifecycle;
-    if (rule == retention_rule{.last = rule.last})
-      return unix_ms{};
-    // A clock that was behind has also put the version into the wrong periods. The gate adds `gain` again.
-    const auto gain = now_.gain_since(head_when_replaced(old).lead);
-    const auto written = old.entry.modified <= old.replaced ? old.entry.modified : unix_ms{};
-    const auto corrected = retention_end(rule, unix_ms{written.value + now_.gain_since(lead_when_written(old.entry))},
-                                         unix_ms{old.replaced.value + gain});
-    const auto end = std::max(retention_end(rule, written, old.replaced), unix_ms{corrected.value - gain});
-    return std::min(end, by_lifecycle.value_or(end));
-  }
-
   status consider(found_version v) {
     if (v.delete_marker) {
       is_deleted_ = is_deleted_ || v.latest;
@@ -228,8 +211,7 @@ private:
     }
     const bool is_current = v.is_current();
     WEIR_CHECK(is_current ? consider_current(v.entry) : consider_old(std::move(v)));
-    ++files_;
-    old_files_ += is_current ? 0 : 1;
+    newer_.add(is_current);
     return {};
   }
 
@@ -243,7 +225,7 @@ private:
   }
 
   status consider_old(found_version old) {
-    if (const auto time = removal_time(old); time && !is_last_undisturbed(old.entry)) {
+    if (const auto time = removal_time(policy_, old, newer_, now_); time && !is_last_undisturbed(old.entry)) {
       const auto newer = successors_of(old.entry);
       WEIR_TRY(const auto permit, ask({old.entry, newer, *time, head_when_replaced(old).lead}));
       WEIR_TRY(const bool is_spared, permit ? spared_.keeps(old, is_deleted_) : result<bool>{false});
@@ -301,7 +283,7 @@ private:
   std::optional<unix_ms> marker_removal_time(const found_version& marker) const {
     if (!policy_.keep.keeps_all())
       return unix_ms{};
-    return marker.latest ? marker_expiry(policy_, marker.entry) : noncurrent_expiry(policy_, marker, old_files_);
+    return marker.latest ? marker_expiry(policy_, marker.entry) : noncurrent_expiry(policy_, marker, newer_.old);
   }
 
   /// Decides on the delete markers since the last file that stays. Those at the end of the history hide nothing.
@@ -334,7 +316,7 @@ private:
   const collection_policy& policy_;
   const change_time& now_;
   spared_runs& spared_;
-  std::size_t files_ = 0, old_files_ = 0; ///< that are newer than the next version
+  newer_files newer_; ///< than the next version
   bool is_deleted_ = false;
   std::vector<kept_version> kept_; ///< newer versions that stay
   std::deque<found_version> markers_;

@@ -104,6 +104,23 @@ std::optional<unix_ms> noncurrent_expiry(const collection_policy& policy, const 
   }));
 }
 
+std::optional<unix_ms> removal_time(const collection_policy& policy, const entry_version& old, const newer_files& newer,
+                                    const clock_reading& now) {
+  const auto by_lifecycle = noncurrent_expiry(policy, old, newer.old);
+  const auto& rule = policy.keep;
+  if (rule.keeps_all() || newer.all < rule.last)
+    return by_lifecycle;
+  if (rule == retention_rule{.last = rule.last})
+    return unix_ms{};
+  // A clock that was behind has also put the version into the wrong periods. The gate adds `gain` again.
+  const auto gain = now.gain_since(head_when_replaced(old).lead);
+  const auto written = old.entry.modified <= old.replaced ? old.entry.modified : unix_ms{};
+  const auto corrected = retention_end(rule, unix_ms{written.value + now.gain_since(lead_when_written(old.entry))},
+                                       unix_ms{old.replaced.value + gain});
+  const auto end = std::max(retention_end(rule, written, old.replaced), unix_ms{corrected.value - gain});
+  return std::min(end, by_lifecycle.value_or(end));
+}
+
 std::optional<unix_ms> marker_expiry(const collection_policy& policy, const collection_entry& marker) {
   return time_in(earliest_expiry(policy, marker, [&marker](const lifecycle_rule& rule) {
     if (rule.expire_markers)

@@ -19,6 +19,19 @@ struct lifecycle_expiry {
 std::optional<lifecycle_expiry> expiry_of(const collection_policy& policy, const collection_entry& entry);
 /// When a lifecycle rule removes an old version, of whose path `newer` old versions are newer.
 std::optional<unix_ms> noncurrent_expiry(const collection_policy& policy, const entry_version& old, std::size_t newer);
+/// The files of a path that are newer than one of its versions. Delete markers do not count.
+struct newer_files {
+  std::size_t all = 0;
+  std::size_t old = 0; ///< without the current one
+
+  void add(bool is_current) {
+    ++all;
+    old += is_current ? 0 : 1;
+  }
+};
+/// When the retention rule or a lifecycle rule ends an old version. Nothing if they keep it.
+std::optional<unix_ms> removal_time(const collection_policy& policy, const entry_version& old, const newer_files& newer,
+                                    const clock_reading& now);
 /// When a lifecycle rule removes a delete marker that is the only version of its path.
 std::optional<unix_ms> marker_expiry(const collection_policy& policy, const collection_entry& marker);
 /// When a lifecycle rule aborts a multipart upload.

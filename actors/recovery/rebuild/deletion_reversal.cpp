@@ -1,10 +1,15 @@
-// Makes each collection consistent: undoes the held deletions that followed a write which does not come back.
+// Makes each collection consistent: undoes the held deletions that followed a write which does not come back, and
+// removes the versions that the lost node pruned after it wrote the catalog.
+#include "actors/collections/sync_runs.hpp"
+#include "actors/collections/version_reads.hpp"
+#include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "actors/recovery/rebuild/counted_warning.hpp"
 #include "actors/recovery/rebuild/gap_repair.hpp"
 #include "actors/recovery/rebuild/staged_records.hpp"
@@ -40,6 +45,8 @@ public:
       WEIR_CHECK(reverse_from(id, time));
     for (const auto& [id, fate] : absent_)
       WEIR_CHECK(settle_entries_of(id, fate));
+    for (const auto& [id, paths] : thinned_paths_)
+      WEIR_CHECK(remove_pruned_versions(id, paths));
     WEIR_CHECK(staged_.commit());
     if (c_.found.undeleted_count > 0)
       c_.found.warn("undone-deletions", "Some deleted or overwritten files are back, because earlier writes to their "
@@ -57,18 +64,23 @@ private:
            });
   }
 
-  /// A piece leaves a data set that still runs only with the payer's signature.
+  /// Whether the payer has removed each missing part. A piece leaves a data set that still runs only with its
+  /// signature.
   result<bool> was_deleted_by_payer(const content_places& places) const {
     const auto has_running_set = [this](const deal& d) {
       return d.is_warm() && std::ranges::any_of(c_.search.warm_sets(), [&d](const warm::stored_set& listed) {
                return listed.set.id == d.warm.data_set && listed.set.end == no_epoch;
              });
     };
-    if (places.parts.empty())
-      return false;
-    WEIR_TRY(auto deals, deals_of_piece(staged_.state(), places.parts.front().piece));
-    std::erase_if(deals, [](const deal& d) { return d.state != deal_state::active; });
-    return !deals.empty() && std::ranges::all_of(deals, has_running_set);
+    for (const auto& at : places.parts) {
+      if (c_.is_stored(at.piece))
+        continue;
+      WEIR_TRY(auto deals, deals_of_piece(staged_.state(), at.piece));
+      std::erase_if(deals, [](const deal& d) { return grade(d).stage < copy_stage::activated; });
+      if (deals.empty() || !std::ranges::all_of(deals, has_running_set))
+        return false;
+    }
+    return !places.parts.empty() && places.parts.size() == places.parts.front().parts;
   }
 
   result<content_fate> fate_of(const content& record) const {
@@ -101,9 +113,12 @@ private:
     WEIR_TRY(auto entries, collections::entries_of(staged_.state(), record.id));
     if (!entries.empty() && (fate == content_fate::unstored || fate == content_fate::deleted))
       absent_.emplace_back(record.id, fate);
-    if (fate == content_fate::deleted)
-      return {};
     WEIR_TRY(const auto versions, collections::versions_of(staged_.state(), record.id));
+    if (fate == content_fate::deleted) {
+      for (const auto& old : versions)
+        thinned_paths_[old.entry.collection].insert(old.entry.path);
+      return {};
+    }
     for (const auto& old : versions)
       entries.push_back(old.entry);
     for (const auto& entry : entries) {
@@ -254,7 +269,7 @@ private:
     if (policy.versioning == versioning_state::off) {
       WEIR_CHECK(staged_.put(entry));
       if (current && current->owns_content)
-        WEIR_CHECK(remove_if_unnamed(current->content));
+        WEIR_CHECK(remove_lost_write(current->content));
       return note_restored(entry);
     }
     WEIR_TRY(auto totals, collections::totals_of(staged_.state(), entry.collection));
@@ -282,17 +297,68 @@ private:
     return note_restored(entry);
   }
 
-  /// The report is the last trace of a lost write whose path has its earlier file again.
-  status remove_if_unnamed(const content_id& id) {
+  /// Returns the content if it has removed it.
+  result<std::optional<content>> remove_if_unnamed(const content_id& id) {
     WEIR_TRY(auto record, staged_.find<content>(id));
     WEIR_TRY(const bool has_path, collections::is_in_collection(staged_.state(), id));
     if (!record || has_path || record->state == content_state::removed)
-      return {};
-    if (++c_.found.lost_count <= report::max_listed_lost)
-      c_.found.lost.push_back({id, record->owner, record->name});
+      return std::optional<content>{};
     record->local = false;
     reach(*record, content_state::removed, when_.now, when_.time);
-    return staged_.put(*record);
+    WEIR_CHECK(staged_.put(*record));
+    return record;
+  }
+
+  /// The report is the last trace of a lost write whose path has its earlier file again.
+  status remove_lost_write(const content_id& id) {
+    WEIR_TRY(const auto removed, remove_if_unnamed(id));
+    if (removed && ++c_.found.lost_count <= report::max_listed_lost)
+      c_.found.lost.push_back({id, removed->owner, removed->name});
+    return {};
+  }
+
+  /// The present time on the clock that dated the version. The chain gives it if the version has an epoch, because the
+  /// clock of this machine may be wrong.
+  unix_ms present_time_for(const entry_version& old) const {
+    const auto replaced_at = collections::head_when_replaced(old).height;
+    return replaced_at == no_epoch ? when_.time
+                                   : unix_ms{old.replaced.value + (when_.now - replaced_at) * epoch_seconds * 1000};
+  }
+
+  status add_expired_versions(const collection_policy& policy, const std::string& path,
+                              std::vector<entry_version>& expired) const {
+    collections::newer_files newer;
+    return collections::each_version(staged_.state(), policy.collection, path, [&](collections::found_version v) {
+      if (v.delete_marker)
+        return true;
+      const auto end = v.is_current() ? std::nullopt : collections::removal_time(policy, v, newer, when_);
+      newer.add(v.is_current());
+      if (end && *end <= present_time_for(v))
+        expired.push_back(std::move(v));
+      return true;
+    });
+  }
+
+  /// Removes the versions that have expired and whose copies the payer has removed. One without the other is a loss.
+  status remove_pruned_versions(const collection_id& id, const std::set<std::string>& paths) {
+    WEIR_TRY(const auto policy, collections::policy_of(staged_.state(), id));
+    std::vector<entry_version> expired, pruned;
+    for (const auto& path : paths)
+      WEIR_CHECK(add_expired_versions(policy, path, expired));
+    for (const auto& old : expired) {
+      WEIR_TRY(const auto fate, fate_of(old.entry.content));
+      if (fate != content_fate::deleted)
+        continue;
+      staged_.erase(old);
+      if (old.entry.owns_content)
+        WEIR_CHECK(remove_if_unnamed(old.entry.content));
+      pruned.push_back(old);
+      changed_.insert(id);
+      WEIR_CHECK(staged_.commit_if_full());
+    }
+    WEIR_TRY(auto thinned, collections::mark_thinned_runs(staged_.state(), id, pruned));
+    staged_.add(std::move(thinned));
+    return {};
   }
 
   status note_restored(const collection_entry& entry) {
@@ -327,7 +393,8 @@ private:
   clock_reading when_;
   std::map<group_id, content_fate> groups_;
   std::map<collection_id, unix_ms> first_missing_;
-  std::vector<std::pair<content_id, content_fate>> absent_; ///< the contents of entries that have only their names
+  std::vector<std::pair<content_id, content_fate>> absent_;      ///< the contents of entries that have only their names
+  std::map<collection_id, std::set<std::string>> thinned_paths_; ///< the payer has removed an old version of each
   std::set<collection_id> changed_;
   counted_warning pathless_;
 };

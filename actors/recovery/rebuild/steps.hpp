@@ -40,6 +40,7 @@ status adopt_pieces(const step_context& c);
 /// Places the contents that still wait for packing where providers have their bytes.
 status place_duplicates(const step_context& c);
 /// Brings back what was deleted or overwritten after a write that does not come back, if providers still have it.
+/// Removes the expired versions whose copies the lost node has removed.
 status reverse_uncounted_deletions(const step_context& c);
 /// Removes the stretches that no provider has, and keeps or reports the others.
 status settle_stretches(const step_context& c);

@@ -238,5 +238,91 @@ TEST_F(recovered_totals, ignore_the_checkpoint_of_a_version_that_counted_from_th
   EXPECT_EQ(bytes_after_a_start(), count);
 }
 
+/// A catalog with old versions whose warm copies are gone. The rule keeps a version for a day.
+struct pruned_versions : list_adoption {
+  static constexpr std::uint64_t running_set = 1, ended_set = 2;
+  static constexpr std::int64_t day_ms = 86'400'000;
+
+  pruned_versions() {
+    chain.time = unix_ms{10 * day_ms};
+    chain.lookup_id = [of_seed = chain.lookup_id](const address& key) {
+      return eth_address::from_filecoin(key) ? result<address>{address::from_id(200)} : of_seed(key);
+    };
+    chain.list_warm_sets = [](const eth_address&) { return std::vector<warm::stored_set>{{{.id = running_set}}}; };
+    collection_policy policy{files, versioning_state::on};
+    collections::set_within(policy, day_ms / 1000);
+    rows.add(collection{files, owner_id{"local"}, "files"}).add(policy);
+  }
+
+  /// Adds a deleted file with one part in each of the sets.
+  void add_version(const std::string& name, unix_ms replaced, const std::vector<std::uint64_t>& sets,
+                   deal_state state = deal_state::active, const clock_reading& when = {}) {
+    const content record{.id = content_id{name},
+                         .owner = owner_id{"local"},
+                         .name = name,
+                         .cid = root_of(name),
+                         .state = content_state::active,
+                         .copies = 1};
+    entry_version old{{.collection = files, .path = name, .content = record.id, .owns_content = true}, 1};
+    collections::record_replacement(old, replaced, when);
+    rows.add(record).add(old).add(entry_version{{.collection = files, .path = name, .modified = replaced}, 2, true});
+    for (std::uint32_t part = 0; part < sets.size(); ++part) {
+      const auto id = name + std::to_string(part);
+      deal copy{deal_uuid{id}, piece_cid_v1(sha2_256(as_bytes(id)))};
+      copy.kind = deal_kind::warm;
+      copy.state = state;
+      copy.warm.data_set = sets[part];
+      rows.add(copy).add(piece{copy.piece});
+      rows.add(placement{record.id, part, static_cast<std::uint32_t>(sets.size()), copy.piece});
+    }
+  }
+
+  /// Checks that the report, the contents and the versions agree on what is lost.
+  void expect_lost(const std::set<std::string>& expected) {
+    store_part(0, 7, rows);
+    recover();
+    std::set<std::string> reported, recorded, listed;
+    for (const auto& each : found.lost)
+      reported.insert(each.name);
+    EXPECT_TRUE(store->snapshot()->each<content>([&recorded](const records::stored<content>& c) {
+      if (c.value.state != content_state::removed && verdict_of(c.value) == data_verdict::lost)
+        recorded.insert(c.value.name);
+    }));
+    EXPECT_TRUE(store->snapshot()->each<entry_version>([&listed](const records::stored<entry_version>& old) {
+      if (!old.value.delete_marker)
+        listed.insert(old.value.entry.path);
+    }));
+    EXPECT_EQ(reported, expected);
+    EXPECT_EQ(recorded, expected);
+    EXPECT_EQ(listed, expected);
+  }
+
+  records::transaction_builder rows;
+};
+
+TEST_F(pruned_versions, are_lost_unless_they_have_expired_and_the_payer_has_removed_every_missing_part) {
+  const unix_ms long_ago{day_ms};
+  add_version("pruned", long_ago, {running_set});
+  add_version("pruned, but unproven in the catalog", long_ago, {running_set}, deal_state::activated);
+  add_version("still kept", chain.time, {running_set});
+  add_version("ended", long_ago, {ended_set});
+  add_version("partly ended", long_ago, {running_set, ended_set});
+  expect_lost({"still kept", "ended", "partly ended"});
+}
+
+TEST_F(pruned_versions, expire_by_the_chain_whatever_the_clock_of_the_new_machine_says) {
+  chain.head = chain.finalized = epoch{10'000};
+  const auto replaced_at = [](epoch height, unix_ms time) {
+    clock_reading when{height, time};
+    when.head = time;
+    when.has_chain = true;
+    return when;
+  };
+  const unix_ms earlier{day_ms}, later{20 * day_ms};
+  add_version("pruned", later, {running_set}, deal_state::active, replaced_at(chain.head - 2 * epochs_per_day, later));
+  add_version("still kept", earlier, {running_set}, deal_state::active, replaced_at(chain.head - 1, earlier));
+  expect_lost({"still kept"});
+}
+
 } // namespace
 } // namespace weir::recovery
