@@ -3,6 +3,8 @@
 #include "storage/records/reader.hpp"
 #include "storage/records/tables.hpp"
 
+#include <algorithm>
+
 namespace weir {
 
 /// A lineage, and its last revision that the next generation has.
@@ -25,6 +27,13 @@ struct catalog_state {
   std::vector<fork_point> forks{}; ///< of the earlier generations, oldest first
   user_change changed{};           ///< applies until a user changes something in this lineage
   revision recovered_at{};         ///< the records up to this revision came from the providers
+
+  /// Whether the part belongs to an earlier generation, up to the point where this history has left it.
+  bool inherits(const catalog_part& part) const {
+    return std::ranges::any_of(forks, [&part](const fork_point& fork) {
+      return fork.lineage == part.lineage && part.through <= fork.through;
+    });
+  }
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {

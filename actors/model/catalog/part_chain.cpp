@@ -42,8 +42,10 @@ private:
 namespace {
 
 /// One copy is enough for a recovery, and an unpaid one can be read until it ends.
+constexpr auto tolerated_by_recovery = doubt::shared_operator | doubt::unpaid | doubt::missing;
+
 bool has_passed_retrieval_check(const deal& d) {
-  return grade(d).counts(copy_stage::active, doubt::shared_operator | doubt::unpaid | doubt::missing);
+  return grade(d).counts(copy_stage::active, tolerated_by_recovery);
 }
 
 result<known_part> examine_part(const records::reader& state, const piece& p, const catalog_survey& survey) {
@@ -71,6 +73,8 @@ result<known_part> examine_part(const records::reader& state, const piece& p, co
     if (!is_of_seed || !is_from_seed)
       continue;
     known.is_retrievable = known.is_retrievable || has_passed_retrieval_check(d);
+    known.has_final_copy =
+        known.has_final_copy || grade(d).counts(copy_stage::activated, tolerated_by_recovery | doubt::unchecked);
     known.paid_until = std::max(known.paid_until, d.end);
     if (d.state == deal_state::active)
       known.kept_until = std::max(known.kept_until, d.end);
@@ -87,7 +91,7 @@ result<known_part> examine_part(const records::reader& state, const piece& p, co
   WEIR_TRY(const auto failure, state.find<catalog_check>(p.cid));
   if (failure && !failure->value.is_foreign) {
     known.read_problem = failure->value.problem;
-    known.is_retrievable = false;
+    known.is_retrievable = known.has_final_copy = false;
     known.is_kept = known.is_kept && !failure->value.is_written_off;
   }
   return known;
@@ -230,6 +234,14 @@ part_chain retrievable_chain(const catalog_survey& survey) {
       best = std::move(chain);
   }
   return best;
+}
+
+part_chain recoverable_chain(catalog_survey survey) {
+  if (!survey.state || survey.state->value.recovered_at == revision{})
+    return retrievable_chain(survey);
+  for (auto& p : survey.parts)
+    p.is_retrievable = p.is_retrievable || (p.has_final_copy && survey.state->value.inherits(p.part));
+  return retrievable_chain(survey);
 }
 
 part_chain unfinished_base(const catalog_survey& survey) {

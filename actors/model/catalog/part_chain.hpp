@@ -14,6 +14,7 @@ struct known_part : earlier_part {
   bool is_kept = false;     ///< its piece is renewed, and has deals or nothing that keeps it from them
   /// A deal that the seed's words can find is active, and has passed its last retrieval check. No read-back has failed.
   bool is_retrievable = false;
+  bool has_final_copy = false; ///< the same, but the deal may still await its first proof and its first check
   problem read_problem{};      ///< of the last read-back
   epoch kept_until = no_epoch; ///< the last end of an active deal that the words can find; `open_end` for a warm copy
   epoch paid_until = no_epoch; ///< the same with the deals that are not active yet
@@ -55,6 +56,9 @@ result<catalog_survey> survey_catalog(const records::reader& state, const archiv
 part_chain current_chain(const catalog_survey& survey);
 /// The newest chain that a recovery could read now. It may belong to an earlier generation.
 part_chain retrievable_chain(const catalog_survey& survey);
+/// The same, but the parts that the node's own recovery has read count while their copies await a proof or a check.
+/// It says what the words bring back. Nothing is safe or may be given up because of it.
+part_chain recoverable_chain(catalog_survey survey);
 /// The segments so far of a base that is newer than that of the current chain. The next marker continues it.
 part_chain unfinished_base(const catalog_survey& survey);
 

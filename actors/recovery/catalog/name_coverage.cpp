@@ -28,16 +28,11 @@ recovery_reach reach_of_recovery(const catalog_survey& survey, const part_chain&
     return {{},
             chain.empty() && std::ranges::none_of(survey.parts, [](const auto& p) { return p.read_problem.any(); })};
   // A recovered node has no part of its own yet. A second recovery would repeat the first, if it reads the same parts.
-  const auto is_inherited = [&state](const catalog_part& part) {
-    return std::ranges::any_of(state.forks, [&part](const fork_point& fork) {
-      return fork.lineage == part.lineage && part.through <= fork.through;
-    });
-  };
   const auto is_missed = [&](const known_part& p) {
-    return is_inherited(p.part)
+    return state.inherits(p.part)
            && std::tie(p.part.generation, p.part.through) > std::tie(newest.generation, newest.through);
   };
-  const bool is_repeatable = (chain.empty() || is_inherited(newest)) && std::ranges::none_of(survey.parts, is_missed);
+  const bool is_repeatable = (chain.empty() || state.inherits(newest)) && std::ranges::none_of(survey.parts, is_missed);
   return {is_repeatable ? state.recovered_at : revision{}, false};
 }
 

@@ -17,35 +17,38 @@ namespace {
 
 using recovery::catalog_review;
 
-recovery_check check_catalog(const catalog_review& r, std::optional<unix_ms> kept_until) {
+recovery_check check_catalog(const catalog_review& r, const catalog_view& view) {
   if (r.settings.is_rent_ended)
     return {"catalog", "skipped", "The rent was ended, so no catalog is kept until the node has data again.", {}};
   if (r.settings.catalog && !r.survey.has_pieces && !r.has_waiting_marker)
     return {"catalog", "skipped", "The catalog goes to providers with the first data.", {}};
   const auto unreadable = std::ranges::find_if(r.current, [](const auto& p) { return p.read_problem.any(); });
   recovery_check check{"catalog", "warning", "No part of the catalog is recoverable from the seed words yet.", {}};
-  if (!r.retrievable.empty())
-    check.detail = "Recoverable as of " + time_text(r.retrievable.back().as_of.value / 1000) + ".";
+  const auto& as_of = view.recoverable_as_of;
+  if (as_of)
+    check.detail = "Recoverable as of " + time_text(as_of->value / 1000) + ".";
   if (!r.settings.catalog) {
-    check.detail = r.retrievable.empty() ? "The catalog is off, so the seed words do not recover names or settings."
-                                         : "The catalog is off. " + check.detail;
+    check.detail = as_of ? "The catalog is off. " + check.detail
+                         : "The catalog is off, so the seed words do not recover names or settings.";
     check.fix = "Start the node once with --catalog.";
   } else if (r.waiting_for.any()) {
     check.fix = r.waiting_for.message;
   } else if (unreadable != r.current.end()) {
     check.detail += " " + recovery::unreadable_part_text(unreadable->piece, unreadable->read_problem);
     check.fix = "If its providers do not return, run `weir catalog write`.";
-  } else if (r.retrievable.empty()) {
+  } else if (!as_of) {
     check.fix = r.current.empty() && !r.has_waiting_marker
                     ? "The node stores it after the first data has gone to providers, within --catalog-interval. "
                       "`weir catalog write` does so now."
                     : "Wait until a deal of the catalog's piece is active and has passed a retrieval check.";
   } else {
     check.status = "ok";
+    if (r.retrievable.empty() || r.retrievable.back().piece != view.pieces.back())
+      check.detail += " The recovery has read it, and its copies await a proof or a retrieval check.";
     check.detail +=
         r.is_up_to_date() ? " No name or setting has changed since." : " Later changes are not recoverable yet.";
-    if (kept_until)
-      check.detail += " The names are kept until " + time_text(kept_until->value / 1000) + ".";
+    if (view.kept_until)
+      check.detail += " The names are kept until " + time_text(view.kept_until->value / 1000) + ".";
   }
   return check;
 }
@@ -92,17 +95,18 @@ std::optional<recovery_check> check_history(const catalog_review& r, epoch now) 
 catalog_view view_of_catalog(const catalog_review& r, const chain_evidence& chain) {
   catalog_view view;
   view.enabled = r.settings.catalog;
-  if (!r.retrievable.empty())
-    view.recoverable_as_of = r.retrievable.back().as_of;
+  const auto recoverable = recovery::recoverable_chain(r.survey);
+  if (!recoverable.empty())
+    view.recoverable_as_of = recoverable.back().as_of;
   view.up_to_date = r.is_up_to_date();
   view.interval = r.settings.catalog_interval;
-  for (const auto& p : r.retrievable)
+  for (const auto& p : recoverable)
     view.pieces.push_back(p.piece);
   if (const auto end = chain.time_of(r.kept_until); end.value != 0)
     view.kept_until = end;
   if (!r.retrievable.empty() && r.retrievable.back().is_current)
     view.through = r.retrievable.back().part.through;
-  view.checks = {check_catalog(r, view.kept_until), check_seed_words(r), check_paying_address(r)};
+  view.checks = {check_catalog(r, view), check_seed_words(r), check_paying_address(r)};
   if (auto history = check_history(r, chain.head))
     view.checks.push_back(*std::move(history));
   return view;

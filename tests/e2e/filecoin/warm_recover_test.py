@@ -221,8 +221,34 @@ def a_recovered_copy_counts_only_with_a_proof_that_covers_it(folder: pathlib.Pat
         same([deal["state"] for deal in site.content(added)["deals"]], ["active"] * 2)
 
 
+def the_catalog_is_recoverable_although_the_last_proof_is_out_of_the_gateways_reach(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        run = Days(cluster, cluster.node("old", *WARM, "--encrypt", "--catalog").restart())
+        site = run.site
+        stored = site.add("stored")
+        run.until(lambda: site.content(stored)["verdict"] == "safe", "the first proofs")
+        words = seed_words(site.api)
+        run.node.kill()
+        last_proof = max(data_set["activation"] for data_set in site.net.sets())
+        cluster.control.post("/devnet/advance", {"epochs": (last_proof + DAY * 3 // 4 - run.head) % DAY + 1, "skip": True})
+        cluster.control.post("/devnet/advance", {"epochs": 1})
+        cluster.control.post("/devnet/gateway", {"on": True, "callsPerMinute": 1_000_000})
+
+        recover(cluster, words, "--data", folder / "new")
+        run.node = start_recovered(cluster, "new")
+        site.api = run.node.api
+        run.advance(1)
+        same([deal["state"] for deal in site.content(stored)["deals"]], ["activated"] * 2)
+        catalog = site.api.get("/api/v1/catalog")
+        check(catalog["recoverableAsOf"] and catalog["checks"][0]["status"] == "ok", str(catalog))
+        check("await a proof" in catalog["checks"][0]["detail"], str(catalog))
+        run.until(lambda: site.content(stored)["verdict"] == "safe", "the next proofs")
+        eventually(lambda: "await a proof" not in site.api.get("/api/v1/catalog")["checks"][0]["detail"], "the check")
+
+
 if __name__ == "__main__":
     run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
                a_deposit_after_the_catalog_counts_from_the_first_start, a_recovered_copy_counts_only_with_a_proof_that_covers_it,
                plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
-               bytes_that_were_added_again_after_the_catalog_are_kept, a_rehearsal_tells_removed_pieces_from_ended_ones])
+               bytes_that_were_added_again_after_the_catalog_are_kept, a_rehearsal_tells_removed_pieces_from_ended_ones,
+               the_catalog_is_recoverable_although_the_last_proof_is_out_of_the_gateways_reach])
