@@ -109,7 +109,8 @@ task<nothing> local_sink::open(folder_sync::plan_options& options) {
   WEIR_TRY(options.mount_points, collections::mount_points_of(*state, into_.id, origin_));
   options_ = options;
   // Examining a set costs about as much as examining the contents of eight entries.
-  may_need_sources_ = repair::may_need_sources(*state, into_.owner, 16 + into_.entries / 8).value_or(true);
+  const auto may_need = repair::may_need_sources(*state, into_.owner, 16 + into_.entries / 8);
+  may_need_sources_ = !may_need || *may_need; // after a failed read, the content of each entry is examined
   WEIR_TRY(const auto own, runs_of(*state, job_key{run_.job.owner, run_.job.name}, 1));
   trigger_ = own.empty() ? std::string{"request"} : own[0].trigger;
   if (trigger_ == "schedule" || trigger_ == "request")
@@ -319,7 +320,8 @@ task<nothing> local_sink::send_alone(planned_file& f, upload_listener& listener)
   // The files before it must not wait for a long upload, and it may displace one of them.
   if (f.displaces || f.size >= min_large_file)
     WEIR_AWAIT_CHECK(send_batches(listener));
-  for (bool fits = !has_stretches(f); fits;) {
+  WEIR_CO_TRY(const bool is_in_stretches, has_stretches(f));
+  for (bool fits = !is_in_stretches; fits;) {
     WEIR_AWAIT_RESULT(const auto sent, stream(f, listener));
     const auto outcome = sent ? sent->stored : status{sent.error()};
     if (!outcome && accounts::is_disk_full(outcome.error()) && can_use_stretches(f)) {

@@ -55,7 +55,7 @@ private:
   task<file_outcome> stream(planned_file& f, upload_listener& listener);
   // These three and `store_deferred` are in local_sink_stretches.cpp.
   bool can_use_stretches(const planned_file& f) const;
-  bool has_stretches(const planned_file& f) const;
+  result<bool> has_stretches(const planned_file& f) const;
   task<nothing> store_in_stretches(planned_file& f, upload_listener& listener);
   task<nothing> wait_for_room(error why, std::uint64_t size);
   void finish(const planned_file& f, const status& stored, upload_listener& listener);

@@ -16,13 +16,13 @@ bool local_sink::can_use_stretches(const planned_file& f) const {
 }
 
 /// Such a file goes on in stretches even if it fits now, or its first part would be sent twice.
-bool local_sink::has_stretches(const planned_file& f) const {
+result<bool> local_sink::has_stretches(const planned_file& f) const {
   if (!can_use_stretches(f))
     return false;
   const auto label = stretches::file_label(into_.name, f.path);
-  return std::ranges::any_of(stretches::list(*run_.d.look()).value_or({}), [&](const stretches::stretch& each) {
-    return each.record.owner == into_.owner && each.name.file == label;
-  });
+  WEIR_TRY(const auto all, stretches::list(*run_.d.look()));
+  return std::ranges::any_of(
+      all, [&](const stretches::stretch& each) { return each.record.owner == into_.owner && each.name.file == label; });
 }
 
 /// The first file may take all the time until the next run, and each later one then adds only a stretch. So changed

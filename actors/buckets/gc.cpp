@@ -204,11 +204,13 @@ result<gc_findings> find_gc_work(const records::reader& state, epoch now, const 
     WEIR_TRY(const auto revives, revived_state(state, set.sample));
     if (!revives && may_be_due(set.sample))
       WEIR_CHECK(find_donors(state, set, found.donors));
-    if (fails || revives)
+    if (fails || revives) {
       (fails ? found.hopeless : found.revived).push_back(set.key());
-    else if (can_forget(set.sample, now, policy)
-             && !collections::has_held_deletion(state, set.sample.id).value_or(true))
-      found.forgotten.push_back(set.sample.id);
+    } else if (can_forget(set.sample, now, policy)) {
+      WEIR_TRY(const bool is_held, collections::has_held_deletion(state, set.sample.id));
+      if (!is_held)
+        found.forgotten.push_back(set.sample.id);
+    }
     return !found.is_full() && !stopping;
   }));
   return found;

@@ -56,18 +56,21 @@ result<std::optional<backup_source>> backup_source_of(const records::reader& sta
   return std::optional{backup_source{origin.host, origin.source, origin.folder}};
 }
 
-std::string backup_warning(const records::reader& state, const collection_id& id, const std::string& path) {
-  const auto backup = backup_source_of(state, id).value_or({});
+result<std::string> backup_warning(const records::reader& state, const collection_id& id, const std::string& path) {
+  WEIR_TRY(const auto backup, backup_source_of(state, id));
   if (!backup || !path.starts_with(backup->folder))
-    return {};
+    return std::string{};
   return "This collection is a backup of " + backup->host + ":" + backup->source
          + ". Its next run deletes or replaces this file, unless that folder has it too.";
 }
 
 collection_entry_view written_entry_view(const records::reader& state, const collection_entry& entry) {
   auto view = collection_entry_view::of(entry);
-  if (!is_from_folder(entry))
-    view.warning = backup_warning(state, entry.collection, entry.path);
+  if (is_from_folder(entry))
+    return view;
+  const auto warning = backup_warning(state, entry.collection, entry.path); // a failure does not undo the write
+  view.warning =
+      warning ? *warning : "The node cannot read whether this collection is a backup: " + warning.error().message;
   return view;
 }
 

@@ -9,7 +9,7 @@ namespace weir::collections {
 /// Nothing unless the newest run that mirrored a folder was a backup's.
 result<std::optional<backup_source>> backup_source_of(const records::reader& state, const collection_id& id);
 /// Empty unless the path belongs to a backup.
-std::string backup_warning(const records::reader& state, const collection_id& id, const std::string& path);
+result<std::string> backup_warning(const records::reader& state, const collection_id& id, const std::string& path);
 /// The view of an entry that was just written, with that warning unless a run has written it.
 collection_entry_view written_entry_view(const records::reader& state, const collection_entry& entry);
 

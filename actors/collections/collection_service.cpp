@@ -98,7 +98,7 @@ status collection_service::start(const records::reader& state) {
 }
 
 void collection_service::mark_if_linked(const records::reader& state, const content_id& id) {
-  if (is_in_collection(state, id).value_or(true))
+  if (const auto is_linked = is_in_collection(state, id); !is_linked || *is_linked) // the pass reports a failed read
     mark(std::string{unlink_key} + id.value);
 }
 

@@ -132,13 +132,14 @@ struct car_supplier {
   }
 
   /// Returns whether this node has the outline afterwards. A copy that has proved damaged is not taken again.
-  bool copy_outline_from_members(const piece& p) {
+  result<bool> copy_outline_from_members(const piece& p) {
     if (copied_outlines.erase(p.cid) != 0)
       return false;
     if (copied_outlines.size() == max_copied_outlines)
       copied_outlines.clear();
     const auto state = d.look();
-    for (const auto& mark : sources_of_piece(*state, p.cid).value_or({})) {
+    WEIR_TRY(const auto marks, sources_of_piece(*state, p.cid));
+    for (const auto& mark : marks) {
       const auto fetch = [&](const cid& root) {
         return fetch_outline(d, shelf->ledger().disk(), lists, mark.dataset, root).ok();
       };
@@ -153,7 +154,10 @@ struct car_supplier {
 
   /// Generates the CAR only if no member has its outline. It stays in the cache only if the outline cannot be saved.
   result<supplied_car> supply_in_ranges(const piece& p) {
-    if (has_outline(p) || (d.cluster && copy_outline_from_members(p)))
+    if (has_outline(p))
+      return supplied_car{};
+    WEIR_TRY(const bool is_copied, d.cluster ? copy_outline_from_members(p) : result<bool>{false});
+    if (is_copied)
       return supplied_car{};
     WEIR_TRY(const auto file, cached(p, false));
     if (!has_outline(p))
@@ -224,10 +228,15 @@ struct car_supplier {
     const bool prefers_source = can_generate_here(d.cluster.get(), *d.look(), p.cid);
     if (prefers_source)
       read_sources();
-    if (d.cluster && !only_sources)
-      for (const auto& holder : cluster::holders_of(*d.cluster, *d.look(), cluster::piece_object(p.cid)).value_or({}))
-        if (!made && holder.id != d.cluster->self && copy_from_member(p, holder.id, to))
-          made = status{};
+    const auto read_members = [&]() -> status {
+      WEIR_TRY(const auto holders, cluster::holders_of(*d.cluster, *d.look(), cluster::piece_object(p.cid)));
+      for (const auto& holder : holders)
+        if (holder.id != d.cluster->self && copy_from_member(p, holder.id, to))
+          return {};
+      return made;
+    };
+    if (!made && d.cluster && !only_sources)
+      made = read_members();
     if (!prefers_source)
       read_sources();
     if (!made)
@@ -248,42 +257,59 @@ struct car_supplier {
   }
 
   /// Whether this member does not see a source of the CAR that another member may see.
-  bool is_source_elsewhere(const cid& piece_id) const {
+  result<bool> is_source_elsewhere(const cid& piece_id) const {
+    if (!d.cluster)
+      return false;
     const auto state = d.look();
-    const auto is_elsewhere = [&](const dataset_content& mark) {
-      return cluster::source_access_of(*d.cluster, d.cluster->self, mark.dataset) == cluster::source_access::missing
-             && !cluster::members_with_source(*d.cluster, *state, mark.dataset).empty();
-    };
-    return d.cluster && std::ranges::any_of(sources_of_piece(*state, piece_id).value_or({}), is_elsewhere);
+    WEIR_TRY(const auto marks, sources_of_piece(*state, piece_id));
+    for (const auto& mark : marks) {
+      if (cluster::source_access_of(*d.cluster, d.cluster->self, mark.dataset) != cluster::source_access::missing)
+        continue;
+      WEIR_TRY(const auto others, cluster::members_with_source(*d.cluster, *state, mark.dataset));
+      if (!others.empty())
+        return true;
+    }
+    return false;
   }
 
   /// Whether the leader lacks all sources of the CAR, and so cannot confirm a failure.
-  bool is_hidden_from_leader(const cid& piece_id) const {
+  result<bool> is_hidden_from_leader(const cid& piece_id) const {
     const auto state = d.look();
-    const auto leader = state->get<cluster::leader>(records::table_of<cluster::leader>::key());
+    WEIR_TRY(const auto leader, state->find<cluster::leader>(records::table_of<cluster::leader>::key()));
+    WEIR_TRY(const auto marks, sources_of_piece(*state, piece_id));
     const auto is_hidden = [&](const dataset_content& mark) {
       return cluster::source_access_of(*d.cluster, leader->value.id, mark.dataset) == cluster::source_access::missing;
     };
-    return leader && std::ranges::all_of(sources_of_piece(*state, piece_id).value_or({}), is_hidden);
+    return leader && std::ranges::all_of(marks, is_hidden);
   }
 
   /// A follower may lack a source that the leader has. So it only reports a failure, and the leader then tries itself.
   void record_source(caf::scheduled_actor* self, const cid& piece_id) {
     const auto outcome = std::exchange(source_read, std::nullopt);
-    if (!outcome || (!outcome->ok() && is_source_elsewhere(piece_id)))
+    if (!outcome)
       return;
-    const bool only_reports = !outcome->ok() && d.cluster && !d.cluster->leading && !is_hidden_from_leader(piece_id);
-    const auto follower = only_reports ? d.cluster->self : std::string{};
+    constexpr const char* what = "cannot record the read of a source";
+    const auto is_elsewhere = outcome->ok() ? result<bool>{false} : is_source_elsewhere(piece_id);
+    if (!is_elsewhere)
+      return d.commits.report(what, is_elsewhere.error());
+    if (*is_elsewhere)
+      return;
+    const auto decides =
+        outcome->ok() || !d.cluster || d.cluster->leading ? result<bool>{true} : is_hidden_from_leader(piece_id);
+    if (!decides)
+      return d.commits.report(what, decides.error());
+    const auto follower = *decides ? std::string{} : d.cluster->self;
     const auto build = [piece_id, outcome, follower](const records::reader& newest) -> result<transaction_builder> {
       if (follower.empty())
         return record_source_read(newest, piece_id, *outcome);
       transaction_builder t;
-      if (has_working_source(newest, piece_id) && is_with_nobody(newest, piece_id).value_or(false))
+      WEIR_TRY(const bool lacks_deals, is_with_nobody(newest, piece_id));
+      if (lacks_deals && has_working_source(newest, piece_id))
         t.say(event_kind::piece_problem, piece_id.text(), {},
               {records::fact("message", outcome->error().message), records::fact("member", follower)});
       return t;
     };
-    d.commits.commit_or_report(self, "cannot record the read of a source", build);
+    d.commits.commit_or_report(self, what, build);
   }
 
   result<supplied_car> supply(const supply_car& wanted) {
@@ -292,7 +318,7 @@ struct car_supplier {
     WEIR_TRY(const bool is_stored, ensure_stored_car({d, shelf, lists, backends}, p.value, wanted.keep));
     if (is_stored)
       return supplied_car{path.string()};
-    const bool lacks_source = is_source_elsewhere(wanted.piece);
+    WEIR_TRY(const bool lacks_source, is_source_elsewhere(wanted.piece));
     if (wanted.in_ranges && !lacks_source)
       return supply_in_ranges(p.value);
     if (!wanted.keep) {

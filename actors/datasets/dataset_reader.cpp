@@ -50,7 +50,7 @@ struct reader_state {
     if (!r->only_provider.empty() || r->from == read_from::provider)
       return fetch(r, answer);
     if (r->local_failed)
-      return read_from_members(r, answer, holders(r->piece));
+      return read_from_holders(r, answer);
     auto data = read_local(*r, local_piece_path(parts.pieces, r->piece));
     if (data)
       return deliver(r, *std::move(data), answer);
@@ -61,7 +61,7 @@ struct reader_state {
         start_repair(r->piece);
       r->problems += " The local CAR: " + data.error().message + " Run `weir store check --repair`.";
     }
-    read_from_members(r, answer, holders(r->piece));
+    read_from_holders(r, answer);
   }
 
   /// A repair reads the whole CAR, so further reads of a file that is known to be damaged start none.
@@ -73,16 +73,20 @@ struct reader_state {
     d.directory->notify(report_damaged_piece{piece_id});
   }
 
-  /// The other members that are up and have the piece, in reverse order of preference.
-  std::vector<cluster::member> holders(const cid& piece_id) const {
+  /// Tries the other members that are up and have the piece, and then the providers.
+  void read_from_holders(const read_ptr& r, chunk_promise answer) {
     if (!d.cluster)
-      return {};
-    auto all = cluster::holders_of(*d.cluster, *d.look(), cluster::piece_object(piece_id)).value_or({});
-    std::erase_if(all, [this](const cluster::member& m) {
+      return fetch(r, answer);
+    auto all = cluster::holders_of(*d.cluster, *d.look(), cluster::piece_object(r->piece));
+    if (!all) {
+      answer.deliver(to_caf(all.error()));
+      return;
+    }
+    std::erase_if(*all, [this](const cluster::member& m) {
       return m.id == d.cluster->self || !cluster::is_responsive(*d.cluster, m.id);
     });
-    std::ranges::reverse(all);
-    return all;
+    std::ranges::reverse(*all); // the last is tried first
+    read_from_members(r, answer, *std::move(all));
   }
 
   void read_from_members(const read_ptr& r, chunk_promise answer, std::vector<cluster::member> left) {
@@ -113,7 +117,8 @@ struct reader_state {
   /// The reader of the last CAR is kept, because the next file is usually in it too.
   result<outer_car_reader> source_car(const cid& piece_id) {
     auto key = piece_id.text();
-    for (const auto& mark : sources_of_piece(*d.look(), piece_id).value_or({}))
+    WEIR_TRY(const auto marks, sources_of_piece(*d.look(), piece_id));
+    for (const auto& mark : marks)
       key += mark.dataset;
     if (key != source_key) {
       WEIR_TRY(const auto p, d.look()->get<piece>(piece_id));

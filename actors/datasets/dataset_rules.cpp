@@ -98,7 +98,8 @@ task<std::string> dataset_rules::check_source(const std::string& path) const {
     auto own = allowed_dataset_source(*backends, path);
     if (own || !d.cluster || own.error().code == errc::invalid_argument)
       return own;
-    if (auto found = find_source_on_members(d, path, false))
+    WEIR_TRY(auto found, find_source_on_members(d, path, false));
+    if (found)
       return *std::move(found);
     return own;
   });
@@ -161,7 +162,8 @@ task<dataset> dataset_rules::rescan(const request_context& c, const rescan_datas
         return std::optional<release_permit>{};
       // In a cluster, another member's file may be intact.
       const auto file = local_piece_path(std::filesystem::path{backends_->data_folder} / "pieces", g.piece);
-      const bool is_damaged = !cluster::is_clustered(state).value_or(true) && known_car_state(file) == false;
+      WEIR_TRY(const bool clustered, cluster::is_clustered(state));
+      const bool is_damaged = !clustered && known_car_state(file) == false;
       WEIR_TRY(const auto decision, release_gate(env(), state).lost_car(id, g.piece, true, is_damaged));
       return decision.permit;
     };
@@ -207,13 +209,16 @@ task<dataset> dataset_rules::move_source(const request_context& c, const move_da
 task<bool> dataset_rules::is_source_missing(const request_context& c, const source_missing_request& q) {
   if (is_remote_source(q.path))
     return false;
-  return c.run_blocking(pool_lane::file, [backends = backends_, path = q.path, d = env()] {
+  return c.run_blocking(pool_lane::file, [backends = backends_, path = q.path, d = env()]() -> result<bool> {
     if (const auto allowed = allowed_source(*backends, path);
         !allowed && allowed.error().code == errc::forbidden && d.cluster)
       return false;
     std::error_code code;
-    return (!std::filesystem::is_directory(path, code) || std::filesystem::is_empty(path, code))
-           && !(d.cluster && find_source_on_members(d, path, true));
+    const bool is_missing = !std::filesystem::is_directory(path, code) || std::filesystem::is_empty(path, code);
+    if (!is_missing || !d.cluster)
+      return is_missing;
+    WEIR_TRY(const auto elsewhere, find_source_on_members(d, path, true));
+    return !elsewhere;
   });
 }
 

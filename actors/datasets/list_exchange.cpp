@@ -160,7 +160,8 @@ status fetch_list(const domain& d, const std::filesystem::path& folder, const st
 
 status replace_list(const domain& d, const std::filesystem::path& folder, const std::string& dataset_id,
                     const cid& list) {
-  for (const auto& peer : other_core_members(*d.cluster, *d.look()))
+  WEIR_TRY(const auto peers, other_core_members(*d.cluster, *d.look()));
+  for (const auto& peer : peers)
     if (const auto copied = exchange::copy_list(d, folder, peer, {dataset_id, list}, false);
         copied || copied.error().code == errc::cancelled || copied.error().code == errc::disk_full)
       return copied;
@@ -171,7 +172,8 @@ status fetch_outline(const domain& d, disk_account& disk, const std::filesystem:
                      const std::string& dataset_id, const cid& root) {
   WEIR_CHECK(make_folder(folder, 0700));
   WEIR_CHECK(make_folder(folder / dataset_id, 0700));
-  for (const auto& peer : other_core_members(*d.cluster, *d.look())) {
+  WEIR_TRY(const auto peers, other_core_members(*d.cluster, *d.look()));
+  for (const auto& peer : peers) {
     const auto next = [&](std::uint64_t offset) {
       const exchange::list_part part{dataset_id, root, offset, d.world.uuid()};
       return cluster::call_member(d, peer, exchange::outline_method, records::encode(part));
@@ -187,9 +189,11 @@ status share_list(const domain& d, const std::filesystem::path& folder, const st
   if (!d.cluster)
     return {};
   std::uint32_t copies = 1;
-  for (const auto& peer : other_core_members(*d.cluster, *d.look()))
+  WEIR_TRY(const auto peers, other_core_members(*d.cluster, *d.look()));
+  for (const auto& peer : peers)
     copies += exchange::copy_list(d, folder, peer, {dataset_id, list}, true) ? 1 : 0;
-  if (copies < needed_copies(*d.cluster, *d.look()))
+  WEIR_TRY(const auto needed, needed_copies(*d.cluster, *d.look()));
+  if (copies < needed)
     return fail(errc::unreachable, "No other member has stored a file list of the data set.", list.text());
   return {};
 }
@@ -205,15 +209,19 @@ status mirror_lists(const domain& d, const std::filesystem::path& folder) {
     if (const auto set = find_dataset(*state, path.filename().string()); !set && set.error().code == errc::not_found)
       std::filesystem::remove_all(path, code);
   status all; // a list that is missing does not hold up other data sets
-  for (const auto& [set, written] : state->list<dataset>().value_or({}))
+  WEIR_TRY(const auto sets, state->list<dataset>());
+  for (const auto& [set, written] : sets)
     if (set.state == dataset_state::completed) {
       remove_unused_outlines(*state, folder / set.id, set.id);
       if (const auto fetched = fetch_list(d, folder, set.id, set.path_list); !fetched)
         all = fetched;
       const auto generations = generations_of(*state, set.id);
-      if (generations)
-        exchange::remove_replaced_lists(folder / set.id, set, *generations);
-      for (const auto& [g, revision] : generations.value_or({})) {
+      if (!generations) {
+        all = generations.error();
+        continue;
+      }
+      exchange::remove_replaced_lists(folder / set.id, set, *generations);
+      for (const auto& [g, revision] : *generations) {
         if (const auto fetched = fetch_list(d, folder, set.id, g.manifest); !fetched) {
           all = fetched;
           break;

@@ -80,26 +80,29 @@ std::vector<preparation_lease> leases_of(const records::reader& state, const std
   return all;
 }
 
-std::vector<cluster::member_id> other_core_members(const cluster_context& cluster, const records::reader& state) {
+result<std::vector<cluster::member_id>> other_core_members(const cluster_context& cluster,
+                                                           const records::reader& state) {
   std::vector<cluster::member_id> ids;
-  for (const auto& [m, written] : state.list<cluster::member>().value_or({}))
+  WEIR_TRY(const auto members, state.list<cluster::member>());
+  for (const auto& [m, written] : members)
     if (m.core && m.id != cluster.self && cluster::is_responsive(cluster, m.id))
       ids.push_back(m.id);
   return ids;
 }
 
-std::uint32_t needed_copies(const cluster_context& cluster, const records::reader& state) {
-  return static_cast<std::uint32_t>(std::min<std::uint64_t>(
-      {cluster.settings.ack_replicas, cluster.settings.replication, other_core_members(cluster, state).size() + 1}));
+result<std::uint32_t> needed_copies(const cluster_context& cluster, const records::reader& state) {
+  WEIR_TRY(const auto others, other_core_members(cluster, state));
+  return static_cast<std::uint32_t>(
+      std::min<std::uint64_t>({cluster.settings.ack_replicas, cluster.settings.replication, others.size() + 1}));
 }
 
-bool is_car_missing(const cluster_context& cluster, const records::reader& state, piece_shelf& shelf,
-                    const cid& piece_id) {
-  const auto p = state.get<piece>(piece_id);
+result<bool> is_car_missing(const cluster_context& cluster, const records::reader& state, piece_shelf& shelf,
+                            const cid& piece_id) {
+  WEIR_TRY(const auto p, state.find<piece>(piece_id));
   if (!p || !p->value.local || shelf.has_whole(p->value))
     return false;
-  return std::ranges::none_of(cluster::holders_of(cluster, state, cluster::piece_object(piece_id)).value_or({}),
-                              [&](const cluster::member& m) { return cluster::is_responsive(cluster, m.id); });
+  WEIR_TRY(const auto holders, cluster::holders_of(cluster, state, cluster::piece_object(piece_id)));
+  return std::ranges::none_of(holders, [&](const cluster::member& m) { return cluster::is_responsive(cluster, m.id); });
 }
 
 } // namespace weir::datasets

@@ -47,14 +47,14 @@ build_transaction with_replicas(const domain& d, std::vector<stored_car> cars, b
 std::vector<preparation_lease> leases_of(const records::reader& state, const std::string& dataset_id);
 
 /// Those that are responsive.
-std::vector<cluster::member_id> other_core_members(const cluster::cluster_context& cluster,
-                                                   const records::reader& state);
+result<std::vector<cluster::member_id>> other_core_members(const cluster::cluster_context& cluster,
+                                                           const records::reader& state);
 /// --ack-replicas, or fewer if fewer core members are up.
-std::uint32_t needed_copies(const cluster::cluster_context& cluster, const records::reader& state);
+result<std::uint32_t> needed_copies(const cluster::cluster_context& cluster, const records::reader& state);
 
 /// Whether the cluster should have the CAR, and neither this member nor a responsive one has it.
-bool is_car_missing(const cluster::cluster_context& cluster, const records::reader& state, piece_shelf& shelf,
-                    const cid& piece_id);
+result<bool> is_car_missing(const cluster::cluster_context& cluster, const records::reader& state, piece_shelf& shelf,
+                            const cid& piece_id);
 
 } // namespace weir::datasets
 

@@ -29,6 +29,7 @@ constexpr std::chrono::seconds copies_timeout{10};
 /// The items are the ids of data sets, "worker NUMBER" and "file lists".
 constexpr std::string_view worker_item = "worker ";
 constexpr const char* lists_item = "file lists";
+constexpr const char* all_sets_item = "all data sets"; ///< repeats a `mark_all` that has failed
 
 using task_ptr = std::shared_ptr<preparation_task>;
 
@@ -81,22 +82,25 @@ private:
     }
     cluster::when_caught_up(self(), env(), [this] {
       started_ = true;
-      mark_all();
+      if (!mark_all())
+        mark(all_sets_item);
       if (sources_)
         run_detached("watching the sources", sources_->run());
     });
     return {};
   }
 
-  void mark_all() {
+  status mark_all() {
     const auto state = newest();
-    for (const auto& set : state->list<dataset>().value_or({}))
+    WEIR_TRY(const auto sets, state->list<dataset>());
+    for (const auto& set : sets)
       if (set.value.state == dataset_state::active || set.value.state == dataset_state::removed)
         mark(set.value.id);
     for (const auto& lease : leases_of(*state, {}))
       mark(lease.dataset);
     if (env().cluster)
       mark(lists_item);
+    return {};
   }
 
   void on_event(const event& e) override {
@@ -106,7 +110,8 @@ private:
     if (to_string(e.kind).starts_with("member.")) { // its leases may be free now
       for (auto& [id, w] : planner_.work)
         w.started_until.clear();
-      mark_all();
+      if (!mark_all())
+        mark(all_sets_item);
     } else {
       if (!is_progress)
         planner_.work[e.subject] = {};
@@ -122,6 +127,8 @@ private:
   }
 
   task<nothing> reconcile(const std::string& item) override {
+    if (item == all_sets_item)
+      return to_result(mark_all());
     if (item == lists_item)
       return run_blocking(pool_lane::transfer, [d = env(), lists = parts_.lists] { return mirror_lists(d, lists); });
     return item.starts_with(worker_item) ? run_worker(std::stoul(item.substr(worker_item.size())) - 1) : review(item);
@@ -313,8 +320,13 @@ private:
       };
       WEIR_AWAIT_RESULT(const auto registered, commit(record));
       env().commits.report("cannot register a CAR for replication", to_status(registered));
-      const cluster::await_copies request{cluster::piece_object(g->value.piece), needed_copies(member, *newest()),
-                                          copies_timeout};
+      const auto needed = needed_copies(member, *newest());
+      report_outcome("counting the core members", to_status(needed));
+      if (!needed) {
+        WEIR_AWAIT_CHECK(delay(retries.next().value_or(step_retries.max)));
+        continue;
+      }
+      const cluster::await_copies request{cluster::piece_object(g->value.piece), *needed, copies_timeout};
       WEIR_AWAIT_RESULT(const auto copied,
                         first_of(ask(2 * copies_timeout, member.replication->waiter, request), next_change(key)));
       if (copied || copied.error().code == errc::not_found) // or the CAR is not stored

@@ -17,6 +17,7 @@
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/pieces/car_states.hpp"
+#include "actors/support/or_if_absent.hpp"
 #include "storage/datasets/rescan/source_comparison.hpp"
 #include "storage/encrypted/outer_layout.hpp"
 #include "storage/support/crash_point.hpp"
@@ -91,11 +92,11 @@ private:
     return std::max(std::min(set_.deal_size, smallest_useful_piece), options_.piece_size);
   }
   result<std::shared_ptr<remote_source>> open_source();
-  bool has_damaged_index();
+  result<bool> has_damaged_index();
   /// Whether the CAR has no copy, and its source has failed.
   bool is_beyond_repair(const cid& piece_id) const;
   /// Whether a rescan job can leave the index as it is. A new one would name the pieces that were padded since.
-  bool keeps_index(bool is_damaged) const;
+  result<bool> keeps_index(bool is_damaged) const;
   status open_scanner();
   void remove_other_lists(const std::vector<catalog_car>& cars) const;
 
@@ -273,8 +274,11 @@ result<transaction_builder> record_car(const records::reader& state, const datas
 }
 
 result<build_transaction> task_runner::generate() {
-  if (task_.planned.done() && !is_car_missing(*env_.d.cluster, *env_.d.look(), *env_.shelf, task_.planned.piece))
-    return build_transaction{[](const records::reader&) { return transaction_builder{}; }}; // only its lease was left
+  if (task_.planned.done()) {
+    WEIR_TRY(const bool is_missing, is_car_missing(*env_.d.cluster, *env_.d.look(), *env_.shelf, task_.planned.piece));
+    if (!is_missing) // only its lease was left
+      return build_transaction{[](const records::reader&) { return transaction_builder{}; }};
+  }
   WEIR_CHECK(fetch_list(env_.d, env_.folder, set_.id, task_.planned.plan));
   if (task_.planned.done() && options_.is_encrypted())
     return regenerate_recorded_car(env_, task_.planned.piece, [this] { return check(); });
@@ -412,9 +416,10 @@ void task_runner::remove_other_lists(const std::vector<catalog_car>& cars) const
       (void)remove_file(it->path());
 }
 
-bool task_runner::has_damaged_index() {
+result<bool> task_runner::has_damaged_index() {
   const auto state = env_.d.look();
-  return std::ranges::any_of(index_replicas(*state, set_).value_or({}), [&](const replica& car) {
+  WEIR_TRY(const auto cars, or_if_absent(index_replicas(*state, set_), {}));
+  return std::ranges::any_of(cars, [&](const replica& car) {
     const auto p = state->get<piece>(car.place.piece);
     return !p
            || !verify_car_once(
@@ -429,12 +434,13 @@ bool task_runner::is_beyond_repair(const cid& piece_id) const {
          && release_gate(env_.d, *state).lost_car(set_.id, piece_id, false, false).value_or({}).permit.has_value();
 }
 
-bool task_runner::keeps_index(bool is_damaged) const {
+result<bool> task_runner::keeps_index(bool is_damaged) const {
   const auto has_copy = [this](const replica& car) {
     return is_stored_elsewhere(env_, car.place.piece).value_or(false);
   };
+  WEIR_TRY(const auto cars, or_if_absent(index_replicas(*env_.d.look(), set_), {}));
   return set_.index_is_current && set_.wait.is_collecting(env_.d.clock->now(), env_.d.world.wall())
-         && (!is_damaged || std::ranges::all_of(index_replicas(*env_.d.look(), set_).value_or({}), has_copy));
+         && (!is_damaged || std::ranges::all_of(cars, has_copy));
 }
 
 result<build_transaction> task_runner::index() {
@@ -448,8 +454,9 @@ result<build_transaction> task_runner::index() {
   remove_unused_outlines(*env_.d.look(), lists_, set_.id);
   const bool prunes = options_.prune_scan == set_.scan;
   WEIR_TRY(const auto pruned, prunes ? prune_cars(env_, set_, generated, [this] { return check(); }) : unneeded_cars{});
-  const bool replaces_damaged = has_damaged_index();
-  if (!prunes && keeps_index(replaces_damaged)) {
+  WEIR_TRY(const bool replaces_damaged, has_damaged_index());
+  WEIR_TRY(const bool keeps, prunes ? result<bool>{false} : keeps_index(replaces_damaged));
+  if (keeps) {
     WEIR_TRY(const auto totals, measure_dataset_index(env_, set_, generated, [this] { return check(); }));
     return build_transaction{[d = env_.d, set = set_, totals](const records::reader& newest) {
       return record_same_index(d, newest, set, totals);

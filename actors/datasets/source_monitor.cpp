@@ -173,7 +173,14 @@ source_monitor::finding source_monitor::compare(const dataset& set, const std::v
                                                 const finding& before) const {
   using namespace source_checks;
   finding found{.scan = set.scan, .is_compared = true};
-  for (const auto& stored : d_.look()->list<cluster::member>().value_or({})) {
+  const auto members = d_.look()->list<cluster::member>();
+  d_.health().report("cannot list the members to compare a source", to_status(members));
+  if (!members) { // the next check compares again
+    found = before;
+    found.is_compared = false;
+    return found;
+  }
+  for (const auto& stored : *members) {
     const auto& id = stored.value.id;
     if (!stored.value.core || id == d_.cluster->self)
       continue;
@@ -226,12 +233,14 @@ void source_monitor::report() const {
                  cluster::metric{cluster::metrics::sources, d_.cluster->self, own.text(), {}});
 }
 
-std::optional<std::string> find_source_on_members(const domain& d, const std::string& path, bool needs_entries) {
-  for (const auto& id : other_core_members(*d.cluster, *d.look()))
+result<std::optional<std::string>> find_source_on_members(const domain& d, const std::string& path,
+                                                          bool needs_entries) {
+  WEIR_TRY(const auto others, other_core_members(*d.cluster, *d.look()));
+  for (const auto& id : others)
     if (const auto view = source_checks::ask_for_view(d, id, {path});
         view && !view->path.empty() && (view->entries > 0 || !needs_entries))
-      return view->path;
-  return std::nullopt;
+      return std::optional{view->path};
+  return std::optional<std::string>{};
 }
 
 cluster::peer_handler spawn_source_server(caf::actor_system& system, const domain& d,

@@ -66,7 +66,7 @@ status check_reads(source_monitor* sources, const dataset& set, const result<Out
 
 /// The source's path as a core member other than this one spells it. Nothing if none of them has it, or with
 /// `needs_entries` if it is empty on all. It blocks.
-std::optional<std::string> find_source_on_members(const domain& d, const std::string& path, bool needs_entries);
+result<std::optional<std::string>> find_source_on_members(const domain& d, const std::string& path, bool needs_entries);
 
 /// Answers the other members' questions about sources.
 cluster::peer_handler spawn_source_server(caf::actor_system& system, const domain& d,

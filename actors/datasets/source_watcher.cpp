@@ -40,10 +40,13 @@ task<nothing> source_watcher::run() {
                                            * owner_.env().cluster->settings.metric_interval_ms};
   for (;;) {
     std::vector<dataset> sets;
-    for (const auto& set : owner_.newest()->list<dataset>().value_or({}))
+    const auto outcome = owner_.newest()->each<dataset>([&sets](stored<dataset> set) {
       if (set.value.state != dataset_state::removed)
-        sets.push_back(set.value);
-    monitor_->keep_only(sets);
+        sets.push_back(std::move(set.value));
+    });
+    owner_.report_outcome("listing the sources", outcome);
+    if (outcome)
+      monitor_->keep_only(sets);
     for (const auto& listed : sets)
       if (const auto set = owner_.newest()->get<dataset>(listed.id))
         WEIR_AWAIT_CHECK(refresh(set->value));

@@ -21,7 +21,8 @@ result<bytes> read_next_range(const task_environment& env, const piece& p, part_
   }
   if (const auto& members = env.d.cluster) {
     const auto request = records::encode(cluster::data_request{p.cid, range.offset, range.length, {}});
-    for (const auto& holder : cluster::holders_of(*members, *env.d.look(), cluster::piece_object(p.cid)).value_or({})) {
+    WEIR_TRY(const auto holders, cluster::holders_of(*members, *env.d.look(), cluster::piece_object(p.cid)));
+    for (const auto& holder : holders) {
       if (holder.id == members->self || !cluster::is_responsive(*members, holder.id))
         continue;
       const auto data = cluster::call_member(env.d, holder.id, cluster::piece_method, request);

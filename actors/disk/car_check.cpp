@@ -22,11 +22,14 @@ namespace checking {
 namespace fs = std::filesystem;
 
 /// The pieces of a content that a data set or a replication manages; none for any other content.
-std::vector<cid> managed_pieces(const records::reader& state, const content_id& id) {
+result<std::vector<cid>> managed_pieces(const records::reader& state, const content_id& id) {
   std::vector<cid> pieces;
-  if (managed_content(state, id).value_or({}))
-    for (const auto& place : places_of(state, id).value_or({}).parts)
-      pieces.push_back(place.piece);
+  WEIR_TRY(const auto mark, managed_content(state, id));
+  if (!mark)
+    return pieces;
+  WEIR_TRY(const auto places, places_of(state, id));
+  for (const auto& place : places.parts)
+    pieces.push_back(place.piece);
   return pieces;
 }
 
@@ -60,10 +63,12 @@ struct car_checker {
   }
 
   /// A member has only some of the local pieces. One that is stopped does not know which.
-  bool should_be_here(const records::reader& state, const cid& piece_id) const {
-    if (member == nullptr)
-      return !cluster::is_clustered(state).value_or(false);
-    const auto holders = cluster::holders_of(*member->cluster, state, cluster::piece_object(piece_id)).value_or({});
+  result<bool> should_be_here(const records::reader& state, const cid& piece_id) const {
+    if (member == nullptr) {
+      WEIR_TRY(const bool clustered, cluster::is_clustered(state));
+      return !clustered;
+    }
+    WEIR_TRY(const auto holders, cluster::holders_of(*member->cluster, state, cluster::piece_object(piece_id)));
     return holders.empty() || std::ranges::count(holders, member->cluster->self, &cluster::member::id) != 0;
   }
 
@@ -92,7 +97,8 @@ struct car_checker {
     // The piece may have been offloaded meanwhile.
     const auto state = records.snapshot();
     WEIR_TRY(const auto now, state->get<piece>(piece_id));
-    if (!now.value.local || (!intact && !should_be_here(*state, piece_id)))
+    WEIR_TRY(const bool is_expected, intact ? result<bool>{true} : should_be_here(*state, piece_id));
+    if (!now.value.local || !is_expected)
       return {};
     WEIR_TRY(const bool repaired, options.repair&& g != nullptr ? regenerate(*g, p.value) : result<bool>{false});
     if (repaired)
@@ -125,7 +131,8 @@ struct car_checker {
       WEIR_TRY(const auto c, state->find<content>(mark.content));
       if (!c || c->value.state == content_state::removed)
         continue;
-      for (const auto& piece_id : managed_pieces(*state, mark.content))
+      WEIR_TRY(const auto managed, managed_pieces(*state, mark.content));
+      for (const auto& piece_id : managed)
         if (seen.insert(piece_id).second)
           WEIR_CHECK(check_car(piece_id, c->value, by_content[mark.content]));
     }
@@ -140,18 +147,28 @@ public:
       : self_{self}, repairers_{std::move(repairers)}, report_{std::move(report)}, done_{std::move(done)} {}
 
   void start(const records::reader& state) {
-    for (const auto& file : report_.blocks.unreadable)
-      if (const auto id = piece_named(file); id && !cars_named(state, *id).value_or({}).empty())
-        waiting_.insert(*id);
-    for (const auto& item : report_.missing)
-      if (!pieces_of_.contains(item.content))
-        pieces_of_[item.content] = managed_pieces(state, item.content);
-    for (const auto& [id, pieces] : pieces_of_)
-      waiting_.insert(pieces.begin(), pieces.end());
+    if (const auto found = find_damaged_cars(state); !found) // the others stay in the report as damaged
+      spdlog::warn("cannot find all CARs to repair: {}", to_string(found.error()));
     next();
   }
 
 private:
+  status find_damaged_cars(const records::reader& state) {
+    for (const auto& file : report_.blocks.unreadable)
+      if (const auto id = piece_named(file)) {
+        WEIR_TRY(const auto cars, cars_named(state, *id));
+        if (!cars.empty())
+          waiting_.insert(*id);
+      }
+    for (const auto& item : report_.missing)
+      if (!pieces_of_.contains(item.content)) {
+        WEIR_TRY(auto pieces, managed_pieces(state, item.content));
+        waiting_.insert(pieces.begin(), pieces.end());
+        pieces_of_[item.content] = std::move(pieces);
+      }
+    return {};
+  }
+
   void next() {
     if (waiting_.empty())
       return finish();

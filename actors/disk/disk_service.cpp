@@ -315,16 +315,18 @@ private:
     auto made = with_room(room);
     if (made.problem.any() || made.lead > policy_.deals.renew_before) {
       WEIR_AWAIT(const auto found, survey());
-      const auto unpacked = offloads() ? read_backlog(*newest()).value_or({}).bytes : 0;
+      WEIR_CO_TRY(const auto unpacked, offloads() ? read_backlog(*newest()) : packing_backlog{});
       // The survey can have missed a file that was deleted meanwhile.
       const auto free = std::max(room, disk().available() + disk().working_room());
-      made = with_room(free + found.outlook.returning() + found.outlook.blocked + unpacked);
+      made = with_room(free + found.outlook.returning() + found.outlook.blocked + unpacked.bytes);
     }
     if (!made.problem.any() && !offloads()) {
       const auto free = std::max(room, disk().available() + disk().working_room());
-      WEIR_AWAIT(made.problem, run_blocking(pool_lane::read, [state = newest(), shelf = shelf_, free] {
-                   return check_offloading(*state, *shelf, free + read_backlog(*state).value_or({}).bytes);
-                 }));
+      const auto check = [state = newest(), shelf = shelf_, free]() -> result<problem> {
+        WEIR_TRY(const auto backlog, read_backlog(*state));
+        return check_offloading(*state, *shelf, free + backlog.bytes);
+      };
+      WEIR_AWAIT(made.problem, run_blocking(pool_lane::read, check));
     }
     if (!leads(env().cluster))
       made.problem = {};

@@ -84,7 +84,7 @@ public:
 private:
   status start(const records::reader& state) override {
     return state.each<piece>([&](const stored<piece>& p) {
-      if (has_old_places(state, p.value.cid).value_or(true))
+      if (const auto is_old = has_old_places(state, p.value.cid); !is_old || *is_old) // the pass reports a failed read
         mark_piece(p.value.cid);
     });
   }

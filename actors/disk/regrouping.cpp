@@ -59,7 +59,8 @@ result<transaction_builder> group_loose_contents(const records::reader& state, c
 result<transaction_builder> merge_small_group(const records::reader& state, const cid& piece_id) {
   std::vector<content_set> groups;
   const auto has_room = [&state](const content& shared) {
-    return records::totals_of_group(state, shared.group).value_or({}).count < records::max_group_members;
+    const auto totals = records::totals_of_group(state, shared.group);
+    return !totals || totals->count < records::max_group_members; // the scan reads an admitted group again, and fails
   };
   WEIR_CHECK(records::each_set_of_piece_if(state, piece_id, has_room, [&groups](content_set set) {
     if (!set.is_group())

@@ -60,8 +60,8 @@ bool is_on_this_member(const block_store& blocks, const records::record_store& r
 }
 
 /// The blocks of a data set's files are not in the block store.
-bool is_dataset_car(const records::reader& state, const content& c) {
-  const auto mark = datasets::managed_content(state, c.id).value_or({});
+result<bool> is_dataset_car(const records::reader& state, const content& c) {
+  WEIR_TRY(const auto mark, datasets::managed_content(state, c.id));
   return mark && !mark->is_index;
 }
 
@@ -133,13 +133,21 @@ result<store_report> check_whole_store(block_store& blocks, const records::recor
       !cars && (cars.error().code == errc::cancelled || out.records.empty()))
     return cars.error();
   status failed;
-  const bool clustered = cluster::is_clustered(*state.snapshot()).value_or(false);
+  const auto is_reported = [&out](const error& e) { return e.code == errc::corrupt && !out.records.empty(); };
+  const auto in_cluster = cluster::is_clustered(*state.snapshot());
+  if (!in_cluster)
+    return is_reported(in_cluster.error()) ? result<store_report>{std::move(out)} : in_cluster.error();
+  const bool clustered = *in_cluster;
   auto read = state.snapshot()->each<content>([&](const records::stored<content>& c) {
-    if (failed && c.value.local && c.value.state != content_state::removed
-        && !is_dataset_car(*state.snapshot(), c.value) && (!clustered || is_on_this_member(blocks, state, c.value)))
+    if (!failed || !c.value.local || c.value.state == content_state::removed)
+      return;
+    const auto is_car = is_dataset_car(*state.snapshot(), c.value);
+    if (!is_car && !is_reported(is_car.error()))
+      failed = is_car.error();
+    else if (is_car && !*is_car && (!clustered || is_on_this_member(blocks, state, c.value)))
       failed = find_missing(blocks, c.value, o, out);
   });
-  if (!read && (read.error().code != errc::corrupt || out.records.empty()))
+  if (!read && !is_reported(read.error()))
     return read.error();
   WEIR_CHECK(failed);
   if (!clustered && out.records.empty()) // a member's tracker fetches what its pins lack
@@ -152,8 +160,10 @@ status finish_store_check(records::record_store& state, const filecoin::keystore
   if (keys == nullptr)
     return {};
   const auto newest = state.snapshot();
-  const auto seed = check_seed(*newest, *keys, seeds_in_use(*newest).value_or({}));
-  report.seed = seed.value_or({});
+  const auto in_use = seeds_in_use(*newest);
+  const auto seed = in_use ? check_seed(*newest, *keys, *in_use) : in_use.error();
+  if (seed)
+    report.seed = *seed;
   return seed || !report.records.empty() ? status{} : seed.error();
 }
 

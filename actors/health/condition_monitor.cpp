@@ -194,8 +194,9 @@ std::vector<condition> condition_monitor::list(const caller& who, summary_view& 
   if (!node_->options.has_network) // a node without a chain makes no copies by choice
     for (auto& each : found)
       each.ageing = ageing::none;
-  if (!node_->options.has_network && owner_.newest()->list<deal>(1).value_or({}).empty()) // only vaults have its data
-    std::erase_if(found, [](const condition& c) { return c.type == condition_code::deals_not_followed; });
+  if (!node_->options.has_network)
+    if (const auto first = owner_.newest()->list<deal>(1); first && first->empty()) // only vaults have its data
+      std::erase_if(found, [](const condition& c) { return c.type == condition_code::deals_not_followed; });
   add_stored(who, found);
   if (!who.admin)
     return found;

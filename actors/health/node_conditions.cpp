@@ -270,8 +270,10 @@ std::vector<condition> cluster_conditions(const health_node& node, const cluster
   if (!survey.has_majority)
     add(no_majority, "majority", errc::no_quorum,
         "This member hears no majority of the cluster, so it accepts no writes.");
+  else if (auto unassigned = survey.members_read ? find_unassigned_work(node) : survey.members_read.error())
+    std::ranges::move(*unassigned, std::back_inserter(found));
   else
-    std::ranges::move(find_unassigned_work(node), std::back_inserter(found));
+    found.push_back(unknown_state("members", "The records cannot be read. " + unassigned.error().message));
   const auto is_down = [](const member_survey& m) { return m.state == "failed" || m.state == "silent"; };
   if (const auto down = names_of_members(survey, is_down); !down.empty())
     add(std::ranges::count(survey.members, "failed", &member_survey::state) > 0 ? member_failed : member_silent,

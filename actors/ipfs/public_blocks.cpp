@@ -42,17 +42,21 @@ result<std::vector<cid>> links_through_inline_nodes(const cid& block, bytes_view
 result<std::vector<cid>> public_dags_with(const records::record_store& records, const cid& block) {
   std::vector<cid> roots;
   const auto state = records.snapshot();
-  const auto add_if_public = [&](const cid& root) {
-    if (std::ranges::count(roots, root) == 0 && routing::is_public_dag(*state, root).value_or(false))
+  const auto add_if_public = [&](const cid& root) -> status {
+    WEIR_TRY(const bool is_public, routing::is_public_dag(*state, root));
+    if (is_public && std::ranges::count(roots, root) == 0)
       roots.push_back(root);
+    return {};
   };
-  add_if_public(as_version_1(block));
+  WEIR_CHECK(add_if_public(as_version_1(block)));
+  status added;
   WEIR_CHECK(records.local_scan(roots_of_block_table, {records::encode_prefix(multihash_of(block), block.codec()), {}},
                                 [&](std::string_view key, std::string_view) {
                                   if (const auto parts = records::decode_key<public_block_key>(key))
-                                    add_if_public(std::get<2>(*parts));
-                                  return roots.size() < max_extended_roots;
+                                    added = add_if_public(std::get<2>(*parts));
+                                  return added && roots.size() < max_extended_roots;
                                 }));
+  WEIR_CHECK(added);
   return roots;
 }
 

@@ -100,22 +100,24 @@ private:
   status start(const records::reader& state) override {
     const public_index index{env().records()};
     WEIR_CHECK(state.each<public_root>([&](const stored<public_root>& record) {
-      if (!is_in_force(state, record.value).value_or(true))
+      if (const auto in_force = is_in_force(state, record.value); !in_force || !*in_force) // the pass reads it again
         mark(std::string{content_prefix} + record.value.content.value);
       else if (record.value.recursive && !index.is_finished(as_version_1(record.value.cid)).value_or(false))
         mark(key_of(record.value.cid));
     }));
     WEIR_TRY(const auto indexed, index.roots());
     for (const auto& root : indexed)
-      if (!routing::is_public_dag(state, root).value_or(true))
+      if (const auto is_public = routing::is_public_dag(state, root); !is_public || !*is_public)
         mark(key_of(root));
     return {};
   }
 
   void on_event(const event& e) override {
-    if (const auto root = cid_of(fact_of(e, "cid"));
-        e.kind == event_kind::replica_stored && routing::is_public_dag(*newest(), root).value_or(false))
-      mark(key_of(root)); // its blocks may have arrived after it became public
+    if (e.kind == event_kind::replica_stored) { // its blocks may have arrived after it became public
+      const auto root = cid_of(fact_of(e, "cid"));
+      if (const auto is_public = routing::is_public_dag(*newest(), root); !is_public || *is_public)
+        mark(key_of(root));
+    }
     if (e.kind == event_kind::public_added || e.kind == event_kind::public_removed)
       mark(key_of(cid_of(e.subject)));
     else if (e.kind == event_kind::content_restored && records::is_set_event(e))

@@ -8,6 +8,7 @@
 #include "actors/model/queue/job_kinds.hpp"
 #include "actors/model/replicas/pins.hpp"
 #include "actors/store/content/stretches.hpp"
+#include "actors/support/or_if_absent.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
 
 namespace weir::queue {
@@ -52,7 +53,7 @@ task<job_view> put(const request_context& c, const put_job_request& q) {
     return fail(errc::invalid_argument, "Only a folder job in a cluster has the setting `member`.");
   auto build = [&c, &q, wanted, has_member,
                 now = c.now()](const records::reader& newest) -> result<transaction_builder> {
-    const auto known = find_job(newest, {wanted.owner, wanted.name}).value_or({});
+    WEIR_TRY(const auto known, or_if_absent(find_job(newest, {wanted.owner, wanted.name}), {}));
     if (known.by_operator && !wanted.by_operator)
       return fail(errc::forbidden, "Only the operator may change this job.");
     WEIR_CHECK(check_not_configured(c, plain_origin(known), member_of(known), known));

@@ -21,8 +21,10 @@ void job_run::finish(const result<std::string>& outcome) {
                        : outcome.error().value.empty() ? outcome.error().message
                                                        : outcome.error().message + " (" + outcome.error().value + ")";
   std::string place; // a backup stays on the member that was the leader
-  if (d.cluster && job.settings.kind == "backup")
-    place = "Member " + d.look()->get<cluster::member>(d.cluster->self).value_or({}).value.name + ": ";
+  if (d.cluster && job.settings.kind == "backup") {
+    const auto own = d.look()->get<cluster::member>(d.cluster->self);
+    place = "Member " + (own ? own->value.name : d.cluster->self) + ": ";
+  }
   if (!outcome && failure.reason == errc::none)
     failure.reason = outcome.error().code;
   auto build = [this, state = outcome ? "done" : "failed", text = place + message](const records::reader& newest) {

@@ -6,6 +6,7 @@
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/store/content/local_copy_service.hpp"
+#include "actors/support/or_if_absent.hpp"
 
 #include <algorithm>
 
@@ -48,10 +49,12 @@ result<std::vector<content_id>> take_offloadable(const records::reader& state, c
   return ids;
 }
 
-std::string offload_summary(const records::reader& state, const local_copy_outcome& done) {
+result<std::string> offload_summary(const records::reader& state, const local_copy_outcome& done) {
   std::uint64_t kept = 0;
-  for (const auto& [id, size] : done.pieces)
-    kept += is_needed_locally(state, id).value_or(false) ? size : 0;
+  for (const auto& [id, size] : done.pieces) {
+    WEIR_TRY(const bool stays, or_if_absent(is_needed_locally(state, id), false));
+    kept += stays ? size : 0;
+  }
   auto text = "Offloaded " + std::to_string(done.changed) + " contents of " + std::to_string(done.bytes) + " bytes.";
   if (kept > 0)
     text += " " + std::to_string(kept) + " bytes stay on disk, in pieces that local contents still need.";
@@ -71,7 +74,7 @@ task<std::string> offload_by_policy(job_run& run, offload_policy policy) {
     WEIR_AWAIT(const auto step, run.d.directory->ask(run.self, change_local_copies::service, {}, request));
     done.add(step);
   }
-  auto summary = offload_summary(*run.d.look(), done);
+  WEIR_CO_TRY(auto summary, offload_summary(*run.d.look(), done));
   if (done.failed > 0)
     co_return fail(errc::precondition,
                    summary + " " + std::to_string(done.failed) + " failed. " + done.errors.back().message);

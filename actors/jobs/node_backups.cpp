@@ -222,15 +222,16 @@ result<transaction_builder> finish_orphaned_run(const records::reader& state, co
                     {has_advanced ? errc::shutting_down : errc::none});
 }
 
-fs::path find_external_backup(const records::reader& state, const fs::path& data, unix_ms since) {
-  for (const auto& job : list_jobs(state, {}).value_or({})) {
+result<fs::path> find_external_backup(const records::reader& state, const fs::path& data, unix_ms since) {
+  WEIR_TRY(const auto jobs, list_jobs(state, {}));
+  for (const auto& job : jobs) {
     const auto folder = backup_folder(data, job);
     if (job.settings.kind != "backup" || is_inside_folder(folder, data))
       continue;
     if (const auto names = list_backups(folder, job); !names.empty() && names.front() >= backup_name(job, since))
       return folder / names.front();
   }
-  return {};
+  return fs::path{};
 }
 
 result<restored_backup> restore_backup(const fs::path& backup, const fs::path& data, unix_ms now) {

@@ -24,8 +24,8 @@ result<transaction_builder> finish_orphaned_run(const records::reader& state, co
                                                 const job_key& key, std::uint64_t number, unix_ms now);
 
 /// Returns a backup outside the data folder that was written at `since` or later; empty if there is none.
-std::filesystem::path find_external_backup(const records::reader& state, const std::filesystem::path& data,
-                                           unix_ms since);
+result<std::filesystem::path> find_external_backup(const records::reader& state, const std::filesystem::path& data,
+                                                   unix_ms since);
 
 struct restored_backup {
   revision at;

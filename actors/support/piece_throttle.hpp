@@ -24,8 +24,12 @@ public:
       return;
     const auto found = d.look()->get<piece>(id);
     std::size_t contents = found ? found->value.contents : 0;
-    if (contents < min_contents) // the record does not count those that are being repacked
-      contents = d.look()->keys<records::piece_contents>(id).value_or({}).size();
+    if (contents < min_contents) { // the record does not count those that are being repacked
+      const auto keys = d.look()->keys<records::piece_contents>(id);
+      if (!keys) // the pass reads them again
+        return pass();
+      contents = keys->size();
+    }
     if (contents < min_contents)
       return pass();
     waiting_.insert(id);

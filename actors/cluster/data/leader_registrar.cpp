@@ -29,12 +29,18 @@ result<bool> may_end(const records::reader& state, const object_id& id) {
   return false;
 }
 
-/// An object that cannot be read is included, so that a pass reports the error. It blocks.
+/// An object that cannot be read needs a pass too, which reports the error.
+bool needs_ending_pass(const records::reader& state, const object_id& id) {
+  const auto ends = may_end(state, id);
+  return !ends || *ends;
+}
+
+/// It blocks.
 result<std::set<object_id>> objects_that_may_end(const domain& d) {
   const auto state = d.look();
   std::set<object_id> found;
   const auto visit = [&](const stored<replicated_object>& o) {
-    if (may_end(*state, o.value.id).value_or(true))
+    if (needs_ending_pass(*state, o.value.id))
       found.insert(o.value.id);
     return !*d.stopping;
   };
@@ -96,7 +102,7 @@ private:
         mark(scan_key);
     } else if (e.kind == event_kind::allocation_changed) {
       const bool is_old_batch = is_batch(object) && fact_of(e, "reason") != "stored";
-      if (kind_of(object) != object_kind::pin && !is_old_batch && may_end(*state, object).value_or(true))
+      if (kind_of(object) != object_kind::pin && !is_old_batch && needs_ending_pass(*state, object))
         add(object);
     } else if (!name.starts_with("replica.")) {
       consider_piece(*state, cid_of(e.subject));
@@ -135,10 +141,11 @@ private:
   void consider_piece(const records::reader& state, const cid& id) {
     if (id.empty())
       return;
-    const bool is_gone = may_end(state, piece_object(id)).value_or(true);
+    const bool is_gone = needs_ending_pass(state, piece_object(id));
     if (is_gone)
       add(piece_object(id));
-    if (is_gone || has_enough_copies(*env().cluster, state, id).value_or(true))
+    const auto resumes = is_gone ? result<bool>{true} : has_enough_copies(*env().cluster, state, id);
+    if (!resumes || *resumes) // the work that waits reads the copies again
       resume(id);
   }
 
@@ -172,7 +179,10 @@ private:
     std::vector<object_id> step;
     for (std::uint64_t count = 0; !pending_.empty() && step.size() < max_step_objects && count < max_step_contents;) {
       step.push_back(std::move(pending_.extract(pending_.begin()).value()));
-      count += count_of(state->get<replicated_object>(step.back()).value_or({}).value);
+      const auto object = state->find<replicated_object>(step.back());
+      if (!object) // the commit reads it again, and fails
+        break;
+      count += *object ? count_of((*object)->value) : 1;
     }
     return step;
   }
@@ -287,9 +297,11 @@ private:
   task<nothing> verify_holders(const cid& id) const {
     const auto state = newest();
     std::vector<member_id> holders;
-    for (const auto& m : holders_of(*env().cluster, *state, piece_object(id)).value_or({}))
+    WEIR_TRY(const auto members, holders_of(*env().cluster, *state, piece_object(id)));
+    for (const auto& m : members)
       holders.push_back(m.id);
-    const auto object = state->get<replicated_object>(piece_object(id)).value_or({}).value;
+    WEIR_TRY(const auto found, state->find<replicated_object>(piece_object(id)));
+    const auto object = found ? found->value : replicated_object{};
     return verify_copies(self(), *env().cluster, object, holders);
   }
 

@@ -55,14 +55,17 @@ struct unregistered_copies {
 
   /// It blocks.
   status release(const std::vector<object_id>& objects) const {
-    std::vector<content_id> ids;
-    for (const auto& id : objects)
-      if (kind_of(id) == object_kind::content)
-        ids.emplace_back(name_of(id));
     const auto lock = shelf->lock_moves();
     const auto moves = shelf->moves();
     const auto state = d.look();
-    std::erase_if(ids, [&](const content_id& id) { return count_moves(moves, *state, id).value_or(1) > 0; });
+    std::vector<content_id> ids;
+    for (const auto& id : objects) {
+      if (kind_of(id) != object_kind::content)
+        continue;
+      WEIR_TRY(const auto moving, count_moves(moves, *state, content_id{name_of(id)}));
+      if (moving == 0)
+        ids.emplace_back(name_of(id));
+    }
     return release_member_blocks(d, shelf->ledger(), ids);
   }
 
@@ -167,9 +170,13 @@ private:
       return;
     if (!is_replicated(state, piece_object(id)))
       add(piece_object(id));
-    if (with_contents)
-      for (const auto& key : state.keys<records::piece_contents>(id).value_or({}))
-        consider(state, std::get<1>(key));
+    if (!with_contents)
+      return;
+    const auto keys = state.keys<records::piece_contents>(id);
+    if (!keys)
+      return mark(scan_key);
+    for (const auto& key : *keys)
+      consider(state, std::get<1>(key));
   }
 
   void consider(const records::reader& state, const content_id& id) {

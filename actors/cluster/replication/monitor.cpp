@@ -113,16 +113,23 @@ struct monitor_state {
     return now - applied_at < max_standstill;
   }
 
+  result<bool> could_lead_warm_storage() const {
+    const auto state = d.look();
+    WEIR_TRY(const auto account, state->find<warm::account_record>(warm::account_record::key));
+    WEIR_TRY(const bool is_default, warm::resolves_to_warm(*state, d.archive.get(), storage_choice::inherit));
+    WEIR_TRY(const auto me, state->find<member>(d.cluster->self));
+    return (account || is_default) && me && me->value.core;
+  }
+
   /// Only the leader reads the contracts for its work, so each member that could lead tries one call now and then.
   void probe_contracts() {
     constexpr int ticks_after_success = 20, ticks_after_failure = 5;
     if (!endpoint || !own.has_chain || is_probing || --ticks_until_probe > 0)
       return;
     ticks_until_probe = ticks_after_failure;
-    const auto state = d.look();
-    const bool uses_warm = state->get<warm::account_record>(warm::account_record::key).ok()
-                           || warm::resolves_to_warm(*state, d.archive.get(), storage_choice::inherit).value_or(false);
-    if (!uses_warm || !state->get<member>(d.cluster->self).value_or({}).value.core)
+    const auto is_needed = could_lead_warm_storage();
+    d.health().report("cannot read whether warm storage is in use", to_status(is_needed));
+    if (!is_needed || !*is_needed)
       return;
     is_probing = true;
     ask_warm(self, endpoint, warm::get_prices{}).then([this](const result<warm::price_list>& read) {
@@ -225,6 +232,13 @@ struct monitor_state {
     notifier.observe(d);
   }
 
+  /// Only a record that was read excuses the member's silence.
+  bool is_joining_member(const member_id& id) const {
+    const auto found = d.look()->get<member>(id);
+    d.commits.report("cannot read a silent member", to_status(found));
+    return found && found->value.is_joining();
+  }
+
   void evaluate() {
     member_reports reports;
     auto abilities = std::make_shared<ability_reports>();
@@ -241,7 +255,7 @@ struct monitor_state {
         r.responsive = !p.incarnation.empty() && r.phi < phi_detector::threshold;
         if (was_responsive && !r.responsive)
           alert(id, r);
-        r.is_absent_joiner = !r.responsive && d.look()->get<member>(id).value_or({}).value.is_joining();
+        r.is_absent_joiner = !r.responsive && is_joining_member(id);
       }
       reports.emplace(id, r);
       if (r.responsive)
@@ -296,8 +310,12 @@ monitor_impl::behavior_type monitor(self_of<monitor_impl, monitor_state> self, d
   caf::anon_send(state.d.cluster->peers, register_method{heartbeat_method, call_policy::members, peer_handler{self}});
   state.add_peer(state.d.cluster->self);
   state.measure_abilities(); // the first heartbeat needs them
-  for (const auto& m : state.d.look()->list<member>().value_or({}))
-    state.add_peer(m.value.id);
+  if (const auto members = state.d.look()->list<member>()) {
+    for (const auto& m : *members)
+      state.add_peer(m.value.id);
+  } else { // their heartbeats add them
+    state.d.health().report("cannot list the members", members.error());
+  }
   state.tick();
   return {
       [self](atom::create, const member_id& id) { self->state.add_peer(id); },

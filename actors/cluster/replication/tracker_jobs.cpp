@@ -82,7 +82,8 @@ task<nothing> tracker_state::fetch_and_record(const replicated_object& object) {
       own != reports->end() && own->second.number(metrics::free_space, UINT64_MAX) <= object.size)
     co_return fail(errc::disk_full, "The member has no room for it.");
   const auto& j = jobs.at(id);
-  fetch_replica request{object, holders_of(*d.cluster, *d.look(), id).value_or({}), j.stop.get_token(), j.progress};
+  WEIR_CO_TRY(auto holders, holders_of(*d.cluster, *d.look(), id));
+  fetch_replica request{object, std::move(holders), j.stop.get_token(), j.progress};
   std::erase_if(request.sources, [this](const member& m) { return m.id == d.cluster->self; });
   mark_fetching(id, true);
   const auto undelivered = request.failed;
@@ -180,11 +181,12 @@ result<transaction_builder> mark_releasing(const tracker_state& tracker, const r
   return t;
 }
 
-std::vector<member_id> replacing_members(const domain& d, const replicated_object& object) {
+result<std::vector<member_id>> replacing_members(const domain& d, const replicated_object& object) {
   const auto state = d.look();
   std::vector<member_id> others;
-  for (const auto& copy : copies_that_replace(d.cluster->self, object, read_roster(*d.cluster, *state).value_or({}),
-                                              replicas_of(*state, object.id).value_or({})))
+  WEIR_TRY(const auto members, read_roster(*d.cluster, *state));
+  WEIR_TRY(const auto replicas, replicas_of(*state, object.id));
+  for (const auto& copy : copies_that_replace(d.cluster->self, object, members, replicas))
     others.push_back(copy.value.member);
   return others;
 }
@@ -192,7 +194,7 @@ std::vector<member_id> replacing_members(const domain& d, const replicated_objec
 task<nothing> tracker_state::release(object_id id, own_records r) {
   std::vector<member_id> others;
   if (r.object && r.copy->value.state != replica_state::releasing) {
-    others = replacing_members(d, r.object->value);
+    WEIR_CO_TRY(others, replacing_members(d, r.object->value));
     if (others.empty())
       co_return nothing{}; // the next copy or change of members resumes it
     WEIR_AWAIT_RESULT(const auto verified, verify_copies(self, *d.cluster, r.object->value, others));

@@ -55,18 +55,19 @@ void tracker_state::answer_waiters(const object_id& id) {
   if (waiter == end)
     return;
   const auto state = d.look();
-  const auto object = state->get<replicated_object>(id);
-  const auto holders = holders_of(*d.cluster, *state, id).value_or({});
-  const auto members = read_roster(*d.cluster, *state).value_or({});
-  const auto with_room = static_cast<std::size_t>(std::ranges::count_if(members, [&](const candidate& c) {
-    return object && !c.failed && is_eligible(c, id)
+  const auto holders = holders_of(*d.cluster, *state, id);
+  const auto members = read_roster(*d.cluster, *state);
+  const auto object = !holders ? holders.error() : !members ? members.error() : state->get<replicated_object>(id);
+  const auto has_room = [&](const candidate& c) {
+    return !c.failed && is_eligible(c, id)
            && (std::ranges::count(object->value.allocations, c.member.id) > 0 || c.free_bytes > object->value.size);
-  }));
+  };
+  const auto with_room = static_cast<std::size_t>(object ? std::ranges::count_if(*members, has_room) : 0);
   while (waiter != end) {
     auto& w = waiter->second;
-    const auto needed = object ? copies_to_await(object->value, members, w.copies) : 0;
-    const bool reached = object && count_verified(*state, *object, holders, w) >= needed;
-    const bool done = !object || reached || (with_room < needed && holders.size() < needed);
+    const auto needed = object ? copies_to_await(object->value, *members, w.copies) : 0;
+    const bool reached = object && count_verified(*state, *object, *holders, w) >= needed;
+    const bool done = !object || reached || (with_room < needed && holders->size() < needed);
     if (!object)
       w.promise.deliver(to_caf(object.error()));
     else if (reached)

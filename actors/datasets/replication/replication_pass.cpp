@@ -134,11 +134,15 @@ struct replication_pass : pass_context {
   }
 
   /// A deal must not point at a server that does not have the CAR yet.
-  bool is_hosted(const std::vector<placement>& parts) const {
-    return !backends.export_car || !is_hosted_elsewhere(after) || after.dataset.empty()
-           || std::ranges::all_of(parts, [this](const placement& at) {
-                return state.find<exported_car>({after.dataset, at.piece}).value_or({}).has_value();
-              });
+  result<bool> is_hosted(const std::vector<placement>& parts) const {
+    if (!backends.export_car || !is_hosted_elsewhere(after) || after.dataset.empty())
+      return true;
+    for (const auto& at : parts) {
+      WEIR_TRY(const auto exported, state.find<exported_car>({after.dataset, at.piece}));
+      if (!exported)
+        return false;
+    }
+    return true;
   }
 
   bool is_allowed(const std::vector<placement>& parts) {
@@ -190,9 +194,12 @@ struct replication_pass : pass_context {
       WEIR_TRY(const auto job, state.find<auction_job>({after.id, car.piece}));
       return job ? job->value.problem : problem{};
     }
-    if (auto loss = loss_by_source(state, car.content, car.piece);
-        loss.any() && state.get<content>(car.content).value_or({}).value.lost)
-      return loss;
+    WEIR_TRY(auto loss, loss_by_source(state, car.content, car.piece));
+    if (loss.any()) {
+      WEIR_TRY(const auto c, state.find<content>(car.content));
+      if (c && c->value.lost)
+        return loss;
+    }
     WEIR_TRY(const auto chosen, state.find<content_selection>(car.content));
     if (!chosen || replication_of(chosen->value.round) != after.id)
       return problem{};
@@ -231,10 +238,12 @@ struct replication_pass : pass_context {
     if (plan_deals(wanted, deals, policy, now).wanted == 0) // a renewal can be blocked too
       return {};
     WEIR_TRY(const auto why, problem_of(car));
-    if (why.code == errc::overloaded)
-      memory.waiting[car.content] = {state.get<content_selection>(car.content).value_or({}).rev, why};
-    else if (why.any())
+    if (why.code == errc::overloaded) {
+      WEIR_TRY(const auto chosen, state.find<content_selection>(car.content));
+      memory.waiting[car.content] = {chosen ? chosen->rev : revision{}, why};
+    } else if (why.any()) {
       memory.blocked[car.content] = why;
+    }
     return {};
   }
 
@@ -242,7 +251,8 @@ struct replication_pass : pass_context {
   result<bool> visit(const content_id& id, replication_memory::known_content& known) {
     WEIR_TRY(const auto c, state.get<content>(id));
     WEIR_TRY(const auto places, places_of(state, id));
-    const bool allowed = is_allowed(places.parts), hosted = is_hosted(places.parts);
+    const bool allowed = is_allowed(places.parts);
+    WEIR_TRY(const bool hosted, is_hosted(places.parts));
     memory.blocked.erase(id);
     memory.waiting.erase(id);
     memory.unhosted.erase(id);

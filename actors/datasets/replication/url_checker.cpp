@@ -2,6 +2,7 @@
 
 #include "actors/datasets/replication/failing_url.hpp"
 #include "actors/model/datasets/piece_urls.hpp"
+#include "actors/support/or_if_absent.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -30,8 +31,10 @@ task<url_response> url_checker::probe(const replication& r, const std::string& s
   return owner_.run_blocking(pool_lane::transfer, std::bind_front(backends_->probe_url, url, public_only));
 }
 
-bool url_checker::is_own(const result<url_response>& response) const {
-  return response && is_own_listener_tag(owner_.env().cluster.get(), *owner_.newest(), response->listener);
+result<bool> url_checker::is_own(const result<url_response>& response) const {
+  if (!response)
+    return false;
+  return is_own_listener_tag(owner_.env().cluster.get(), *owner_.newest(), response->listener);
 }
 
 task<nothing> url_checker::examine_prefix(replication r) {
@@ -41,7 +44,7 @@ task<nothing> url_checker::examine_prefix(replication r) {
       std::ranges::count(members_with_own_url(*owner_.newest()), r.url_prefix, &cluster::member::piece_url) > 0;
   if (!is_ours) {
     WEIR_AWAIT_RESULT(const auto response, probe(r, r.url_prefix, r.url_prefix + listener_tag_path));
-    is_ours = is_own(response);
+    WEIR_CO_TRY(is_ours, is_own(response));
   }
   replications_[r.id].is_own_prefix = is_ours;
   co_return nothing{};
@@ -54,7 +57,11 @@ void url_checker::watch(const replication& r, const deal& d) {
   if (d.transfer_token.empty()) {
     url = external_url(r, cid_of(d.label), d.piece);
     made.server = r.url_prefix.empty() ? r.url : r.url_prefix;
-    made.size = external_size(*state, r, d).value_or(0);
+    const auto size = or_if_absent(external_size(*state, r, d), 0);
+    owner_.report_outcome("reading the size of a CAR", to_status(size));
+    if (!size)
+      return;
+    made.size = *size;
   } else {
     url = piece_base_url(*state, d);
     made.server = url = url.empty() ? backends_->pieces_url : url;
@@ -113,8 +120,11 @@ void url_checker::note_response(watched_url& watched, const result<url_response>
   } else if (status >= 400) {
     failure = "It answers with the status " + std::to_string(status) + ".";
     watched.is_certain = status >= 500 || (watched.size && (status == 404 || status == 410));
-  } else if (!watched.size && !is_own(response)) {
-    failure = "It leads to another server.";
+  } else if (!watched.size) {
+    const auto is_ours = is_own(response);
+    owner_.report_outcome("comparing a URL with the members", to_status(is_ours));
+    if (is_ours && !*is_ours)
+      failure = "It leads to another server.";
   } else if (status == 200 && response->size != 0 && watched.size.value_or(0) != 0 && response->size != *watched.size) {
     failure = "Its file has " + std::to_string(response->size) + " bytes, and the deal names "
               + std::to_string(*watched.size) + ".";

@@ -53,7 +53,7 @@ private:
 
   void watch(const replication& r, const deal& d);
   task<url_response> probe(const replication& r, const std::string& server, const std::string& url) const;
-  bool is_own(const result<url_response>& response) const;
+  result<bool> is_own(const result<url_response>& response) const;
   void note_response(watched_url& watched, const result<url_response>& response) const;
 
   service& owner_;

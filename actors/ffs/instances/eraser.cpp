@@ -80,13 +80,22 @@ struct eraser_state {
       return std::ranges::any_of(orders, [&](const order& o) { return speaks_of(what, o.id); });
     };
     // A new member rebuilds its records from this journal, so a cluster keeps the history of those that exist.
+    status failed;
     auto mutation_goes = [&, newest = d.look()](const mutation& m) {
-      return named(m) && !(d.cluster && newest->find_raw(m.table, m.key).value_or(records::raw_record{}));
+      if (!named(m))
+        return false;
+      if (!d.cluster)
+        return true;
+      const auto row = newest->find_raw(m.table, m.key);
+      if (!row)
+        failed = row.error();
+      return row && !*row;
     };
     auto event_goes = [&](const event& e) {
       return named(e) && !(d.cluster && e.kind == event_kind::instance_deleted);
     };
     WEIR_TRY(at, d.records().erase_from_history(mutation_goes, event_goes, at));
+    WEIR_CHECK(failed);
     forgotten = at >= upto;
     return fail(errc::timeout, "The instance's history has not been completely erased from disk yet.");
   }

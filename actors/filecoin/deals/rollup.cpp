@@ -47,7 +47,9 @@ private:
 
   status start(const records::reader& state) override {
     return state.each<piece>([&](const stored<piece>& p) {
-      if (p.value.state != piece_state::retired || has_old_places(state, p.value.cid).value_or(true))
+      const auto is_used =
+          p.value.state != piece_state::retired ? result<bool>{true} : has_old_places(state, p.value.cid);
+      if (!is_used || *is_used) // the pass reports a failed read
         mark(p.value.cid.text());
     });
   }

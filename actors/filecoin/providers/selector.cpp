@@ -78,7 +78,9 @@ private:
 
   /// A node that stores in warm storage surveys the market only once it has a use for it.
   status start(const records::reader& state) override {
-    uses_market_ = uses_market_ || wants_market(state).value_or(true);
+    if (!uses_market_) {
+      WEIR_TRY(uses_market_, wants_market(state));
+    }
     return state.each<deal>([this](const stored<deal>& d) {
       uses_market_ = uses_market_ || (!d.value.is_warm() && is_good(d.value.state));
       return !uses_market_;
@@ -96,7 +98,9 @@ private:
   }
 
   void on_event(const event& /* e */) override {
-    if (!uses_market_ && wants_market(*newest()).value_or(true))
+    if (uses_market_)
+      return;
+    if (const auto is_wanted = wants_market(*newest()); !is_wanted || *is_wanted) // a needless survey does no harm
       begin_survey();
   }
 

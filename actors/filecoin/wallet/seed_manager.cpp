@@ -223,7 +223,8 @@ task<std::uint32_t> seed_manager::count_used_addresses(const restore_seed& q, co
     co_return count;
   // A node that has only warm copies pays from the seed's Ethereum account.
   WEIR_CO_TRY(const auto payer, warm_payer_of_words(q.words));
-  if (!is_lost_seed(*host_.newest(), *keys_, q.words).value_or(false)) {
+  WEIR_CO_TRY(const bool is_lost, is_lost_seed(*host_.newest(), *keys_, q.words));
+  if (!is_lost) {
     WEIR_AWAIT_RESULT(const auto id, chain_.ask(chain::lookup_id{payer}));
     if (!id)
       co_return is_unknown_address(id.error()) ? none_known(q.gap) : id.error();

@@ -111,10 +111,12 @@ bool piece_transfers::goes_first(const transfer_rank& a, const transfer_rank& b)
   return goes_before(a, b, !shelf_->ledger().disk().recent_wait().empty());
 }
 
-void piece_transfers::mark_sets_of(const cid& piece) {
-  for (const auto& d : deals_of_piece(*owner_.newest(), piece).value_or({}))
+status piece_transfers::mark_sets_of(const cid& piece) {
+  WEIR_TRY(const auto deals, deals_of_piece(*owner_.newest(), piece));
+  for (const auto& d : deals)
     if (d.is_warm() && d.state <= deal_state::proposed)
       owner_.mark(d.warm.set);
+  return {};
 }
 
 task<bool> piece_transfers::was_link_down(address silent, unix_ms since) const {

@@ -71,7 +71,7 @@ public:
   void request_file(const deal& copy);
   bool awaits_file(const deal& copy);
   /// Marks the sets in which copies of the piece are waiting.
-  void mark_sets_of(const cid& piece);
+  status mark_sets_of(const cid& piece);
 
 private:
   struct pull_job {

@@ -16,8 +16,11 @@ constexpr std::size_t max_ahead = 20;
 } // namespace
 
 void set_queue::add(const records::reader& state, const deal& copy) {
-  if (copies.try_emplace(copy.uuid).second)
-    order.emplace(!is_repair(copy, deals_of_piece(state, copy.piece).value_or({})), copy.created, copy.uuid);
+  if (!copies.try_emplace(copy.uuid).second)
+    return;
+  // After a failed read the copy may be a repair, so it goes first too.
+  const auto deals = deals_of_piece(state, copy.piece);
+  order.emplace(deals && !is_repair(copy, *deals), copy.created, copy.uuid);
 }
 
 result<set_queue::front> set_queue::read_front(service& owner, piece_transfers& transfers) {

@@ -16,18 +16,22 @@ struct warm_fetcher_state {
   explicit warm_fetcher_state(fetcher_actor::pointer self) : self{self} {}
 
   /// Prefers a copy that still counts.
-  std::optional<warm_copy> copy_at(const provider_endpoint& from, const cid& piece_id) const {
+  result<std::optional<warm_copy>> copy_at(const provider_endpoint& from, const cid& piece_id) const {
     std::optional<warm_copy> found;
     if (from.provider.empty() || from.provider.kind() != address::protocol::delegated)
       return found;
-    for (const auto& x : deals_of_piece(*d.look(), piece_id).value_or({}))
+    WEIR_TRY(const auto deals, deals_of_piece(*d.look(), piece_id));
+    for (const auto& x : deals)
       if (x.is_warm() && x.provider == from.provider && (!found || is_good(x.state)))
         found = x.warm;
     return found;
   }
 
   caf::result<chunk> serve(const fetch_range& request) {
-    const auto copy = copy_at(request.from, request.piece);
+    const auto found = copy_at(request.from, request.piece);
+    if (!found)
+      return to_caf(found.error());
+    const auto& copy = *found;
     if (!copy)
       return self->delegate(providers, request);
     auto promise = self->make_response_promise<chunk>();

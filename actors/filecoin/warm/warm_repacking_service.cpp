@@ -80,8 +80,11 @@ private:
     const auto due = current_epoch() + repacking_delay;
     if (e.kind == event_kind::piece_placed)
       return mark_at(e.subject, due);
-    const auto places = places_of(*newest(), content_id{e.subject}).value_or({});
-    for (const auto& at : places.parts)
+    const auto places = places_of(*newest(), content_id{e.subject});
+    report_outcome("reading the pieces of a removed content", to_status(places));
+    if (!places)
+      return;
+    for (const auto& at : places->parts)
       mark_at(at.piece.text(), due);
   }
 

@@ -66,10 +66,10 @@ private:
   }
 
   void mark_pieces_of(const records::reader& state, const std::string& subject) {
-    const auto pieces = pieces_of_subject(state, subject).value_or({});
-    if (!pieces)
-      std::ignore = start(state);
-    for (const auto& id : pieces.value_or(std::set<cid>{}))
+    const auto pieces = pieces_of_subject(state, subject);
+    if (!pieces || !*pieces)
+      return report_outcome("marking all warm pieces", start(state));
+    for (const auto& id : **pieces)
       mark_piece(id);
   }
 

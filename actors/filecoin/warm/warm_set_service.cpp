@@ -97,9 +97,10 @@ private:
     const auto holder = newest()->get<provider>(filecoin::parse_address(e.subject).value_or({}));
     if (!holder || !holder->value.is_unlisted)
       return;
-    for (const auto& set : newest()->list<set_record>().value_or({}))
-      if (set.value.provider == holder->value.id && sets_.contains(set.value.id))
-        list_again(set.value.id);
+    const auto state = newest();
+    for (const auto& [id, known] : sets_) // the pass of a set reports a failed read
+      if (const auto set = state->find<set_record>(id); !set || (*set && (*set)->value.provider == holder->value.id))
+        list_again(id);
   }
 
   void on_deal_event(const event& e) {

@@ -64,7 +64,9 @@ private:
       for (const auto& [set, queue] : sets_)
         mark(set);
     } else if (e.kind == event_kind::piece_restored) {
-      transfers_.mark_sets_of(cid_of(e.subject));
+      if (!transfers_.mark_sets_of(cid_of(e.subject)))
+        for (const auto& [set, queue] : sets_)
+          mark(set);
     } else if (const auto d = newest()->get<deal>(deal_uuid{e.subject})) {
       note(d->value);
       const auto queue = sets_.find(d->value.warm.set);

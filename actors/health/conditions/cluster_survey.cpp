@@ -53,7 +53,12 @@ cluster_survey present_survey(const domain& env) {
   std::int64_t own_lag = 0;
   for (const auto& [id, report] : reports)
     own_lag = std::max(own_lag, -lag_of(report, state->at()));
-  for (const auto& c : read_roster(cluster, *state).value_or({})) {
+  const auto members = read_roster(cluster, *state);
+  if (!members) {
+    found.members_read = members.error();
+    return found;
+  }
+  for (const auto& c : *members) {
     const auto lag = std::max<std::int64_t>(own_lag + lag_of(reports[c.member.id], state->at()), 0);
     found.members.push_back({c.member.id, c.member.name, state_of_member(c), static_cast<std::uint64_t>(lag)});
   }

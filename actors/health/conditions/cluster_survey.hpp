@@ -17,6 +17,7 @@ struct cluster_survey {
   bool has_majority = true, leading = true;
   std::vector<member_survey> members;
   cluster::object_census objects;
+  status members_read{}; ///< after an error, `members` is empty
 };
 
 std::string state_of_member(const cluster::candidate& c);

@@ -25,49 +25,55 @@ condition make(const std::string& key, errc code, std::string message, std::stri
 }
 
 /// A data set needs its source until its CARs are generated, and without stored CARs also while it is replicated.
-bool needs_source(const records::reader& state, const dataset& set) {
+result<bool> needs_source(const records::reader& state, const dataset& set) {
   if (set.state == dataset_state::active && (!set.scanned || set.generated < set.generations))
     return true;
-  const auto publication = state.get<dataset_publication>(set.id);
+  WEIR_TRY(const auto publication, state.find<dataset_publication>(set.id));
+  WEIR_TRY(const auto replications, state.list<replication>());
   const auto is_running = [&set](const stored<replication>& r) {
     return r.value.dataset == set.id && r.value.state == replication_state::active;
   };
   return set.state != dataset_state::removed && publication && publication->value.no_store
-         && std::ranges::any_of(state.list<replication>().value_or({}), is_running);
+         && std::ranges::any_of(replications, is_running);
 }
 
-void add_missing_sources(const cluster::cluster_context& cluster, const records::reader& state,
-                         const cluster::member_abilities& of_core_member, std::vector<condition>& found) {
+status add_missing_sources(const cluster::cluster_context& cluster, const records::reader& state,
+                           const cluster::member_abilities& of_core_member, std::vector<condition>& found) {
   if (std::ranges::all_of(of_core_member.sources, [](const auto& source) { return source.second; }))
-    return;
-  for (const auto& stored : state.list<dataset>().value_or({})) {
+    return {};
+  WEIR_TRY(const auto sets, state.list<dataset>());
+  for (const auto& stored : sets) {
     const auto& set = stored.value;
-    if (cluster::members_with_source(cluster, state, set.id).empty() && needs_source(state, set))
+    WEIR_TRY(const auto readers, cluster::members_with_source(cluster, state, set.id));
+    WEIR_TRY(const bool lacks_source, readers.empty() ? needs_source(state, set) : result<bool>{false});
+    if (lacks_source)
       found.push_back(
           make("source:" + set.id, errc::not_found,
                "No core member that is up sees " + set.path + ", the source of the data set " + set.name + ".",
                "Mount the source under the --reference-root of a core member, or start one that has it."));
   }
+  return {};
 }
 
 } // namespace unassigned
 
-std::vector<condition> find_unassigned_work(const health_node& node) {
+result<std::vector<condition>> find_unassigned_work(const health_node& node) {
   using cluster::member_abilities;
   const auto reports = node.env.cluster->abilities.load();
   if (!reports
       || std::cmp_less(std::abs(node.env.world.wall().value - node.started.value),
                        unassigned::startup_heartbeats * node.env.cluster->settings.metric_interval_ms))
-    return {};
+    return std::vector<condition>{};
   const auto state = node.newest();
   std::vector<const member_abilities*> cores;
-  for (const auto& m : state->list<cluster::member>().value_or({}))
+  WEIR_TRY(const auto members, state->list<cluster::member>());
+  for (const auto& m : members)
     if (const auto report = reports->find(m.value.id); m.value.core && report != reports->end())
       cores.push_back(&report->second);
   if (cores.empty())
-    return {unassigned::make("role", errc::precondition,
-                             "No member that is up has the role core, so nothing is packed, stored or renewed.",
-                             "Start or add a member with `--role core` or `--role both`.")};
+    return std::vector{unassigned::make(
+        "role", errc::precondition, "No member that is up has the role core, so nothing is packed, stored or renewed.",
+        "Start or add a member with `--role core` or `--role both`.")};
   std::vector<condition> found;
   if (node.options.has_network && std::ranges::none_of(cores, &member_abilities::has_chain))
     found.push_back(unassigned::make(
@@ -77,7 +83,7 @@ std::vector<condition> find_unassigned_work(const health_node& node) {
     found.push_back(unassigned::make("disk", errc::disk_full,
                                      "No core member that is up can write to its disk, so nothing is packed.",
                                      "Free space on a core member, raise its --disk-limit, or add one."));
-  unassigned::add_missing_sources(*node.env.cluster, *state, *cores.front(), found);
+  WEIR_CHECK(unassigned::add_missing_sources(*node.env.cluster, *state, *cores.front(), found));
   return found;
 }
 

@@ -6,6 +6,6 @@
 namespace weir::health {
 
 /// The node must be a member that hears a majority.
-std::vector<condition> find_unassigned_work(const health_node& node);
+result<std::vector<condition>> find_unassigned_work(const health_node& node);
 
 } // namespace weir::health

@@ -135,11 +135,14 @@ private:
       return mark_with_related(named);
     if (watched_.empty() && e.kind != event_kind::content_wanted)
       return;
-    const auto pieces = pieces_of_subject(*newest(), e.subject).value_or({});
-    if (!pieces)
+    const auto pieces = pieces_of_subject(*newest(), e.subject);
+    report_outcome("reading the pieces of a content", to_status(pieces));
+    if (!pieces || !*pieces) {
       for (const auto& key : std::set{watched_})
         mark(key);
-    for (const auto& id : pieces.value_or(std::set<cid>{}))
+      return;
+    }
+    for (const auto& id : **pieces)
       if (const auto key = id.text(); e.kind == event_kind::content_wanted || watched_.contains(key))
         mark(key);
   }
@@ -216,8 +219,9 @@ private:
       const bool is_due =
           last == repair_scans_.end()
           || (last->second.first < failure->rev && current_epoch() - last->second.second >= source_retry);
-      if (!is_due || !newest()->get<dataset>(car.dataset)
-          || newest()->get<content>(car.content).value_or({}).value.copies == 0)
+      WEIR_CO_TRY(const auto set, newest()->find<dataset>(car.dataset));
+      WEIR_CO_TRY(const auto c, newest()->find<content>(car.content));
+      if (!is_due || !set || (c && c->value.copies == 0))
         continue;
       const std::pair begun{newest()->at(), current_epoch()};
       WEIR_AWAIT_RESULT(const auto has_begun, ask(datasets::start_repair_scan{car.dataset}));

@@ -48,8 +48,11 @@ void move_total(const content_sum& part, content_sum& from, content_sum& to) {
 
 /// An index that was replaced and retired is bookkeeping, and has no verdict.
 void leave_out_retired_indexes(const records::reader& state, const caller& who, summary_view& view) {
+  const auto indexes = datasets::retired_indexes(state);
+  if (!indexes) // the verdict then errs on the bad side
+    return;
   content_sum left_out;
-  for (const auto& index : datasets::retired_indexes(state).value_or({})) {
+  for (const auto& index : *indexes) {
     if (!who.sees(index.owner))
       continue;
     const auto part = verdict_of(index) == data_verdict::lost ? content_health::lost : content_health::unprotected;
@@ -81,10 +84,11 @@ summary_view tally::summary(const caller& who, const chain_evidence& chain) cons
   if (store_ != nullptr && of(content_health::unprotected).count + of(content_health::lost).count > 0)
     if (const auto state = store_->view_at(at_)) {
       leave_out_retired_indexes(**state, who, view);
-      const auto collected = collected_changes(**state, who).value_or({});
-      move_total(collected, view.unprotected, view.in_progress);
-      move_total(collected, view.health.at(static_cast<std::size_t>(content_health::unprotected)),
-                 view.health.at(static_cast<std::size_t>(content_health::in_progress)));
+      if (const auto collected = collected_changes(**state, who)) { // after a failed read they stay unprotected
+        move_total(*collected, view.unprotected, view.in_progress);
+        move_total(*collected, view.health.at(static_cast<std::size_t>(content_health::unprotected)),
+                   view.health.at(static_cast<std::size_t>(content_health::in_progress)));
+      }
     }
   const auto sound = of(content_health::replicated); // the other active contents are at risk
   view.in_progress.add({view.safe.count - sound.count, view.safe.bytes - sound.bytes});

@@ -83,13 +83,18 @@ private:
     }));
     WEIR_CHECK(state.each<replaced_content>([this](const stored<replaced_content>& r) { mark(r.value.owner.value); }));
     WEIR_TRY(const auto holders, parts_.worker.unreleased());
+    std::vector<std::string> unneeded;
+    for (const auto& [owner, id] : holders) {
+      WEIR_TRY(const auto request, find_unfinished({owner, id}));
+      if (!request)
+        unneeded.push_back(id);
+    }
     has_started_ = true;
     std::ranges::sort(by_age);
     for (const auto& [created, key, is_finished] : by_age)
       is_finished ? remember_finished(key) : scheduler_.add(key);
-    for (const auto& [owner, id] : holders)
-      if (!find_unfinished({owner, id}))
-        std::ignore = release(id);
+    for (const auto& id : unneeded)
+      std::ignore = release(id);
     schedule();
     return {};
   }
@@ -122,18 +127,23 @@ private:
     co_return nothing{};
   }
 
-  std::optional<dag_fetch> find_unfinished(const fetch_key& key) const {
-    auto found = newest()->find<dag_fetch>({key.owner, key.id}).value_or(std::nullopt);
+  result<std::optional<dag_fetch>> find_unfinished(const fetch_key& key) const {
+    WEIR_TRY(auto found, newest()->find<dag_fetch>({key.owner, key.id}));
     return found && !found->value.is_finished() ? std::optional{std::move(found->value)} : std::nullopt;
   }
 
   /// Starts the fetches that have a place, and defers the idle ones that must give theirs up.
   void schedule() {
-    while (const auto key = scheduler_.take())
-      if (auto request = find_unfinished(*key))
-        std::ignore = run(*std::move(request));
+    while (const auto key = scheduler_.take()) {
+      auto request = find_unfinished(*key);
+      report_outcome("reading a fetch", to_status(request));
+      if (!request)
+        queue_later(*key);
+      if (request && *request)
+        std::ignore = run(**std::move(request));
       else
         scheduler_.finish(*key);
+    }
     for (const auto& [key, fetch] : running_)
       if (fetch->is_idle && scheduler_.set_stalled(key, true)) {
         fetch->is_deferring = true;
@@ -154,7 +164,12 @@ private:
     running_[key] = &fetch;
     WEIR_AWAIT_RESULT(auto outcome, transfer(fetch));
     fetch.is_idle = false;
-    if (!find_unfinished(key)) {
+    const auto wanted = find_unfinished(key);
+    if (!wanted && !*env().stopping) {
+      retry_later(key, wanted.error());
+      co_return nothing{};
+    }
+    if (wanted && !*wanted) {
       outcome = fail(errc::cancelled, "The fetch was removed.");
     } else if (!outcome && outcome.error().code == errc::cancelled && fetch.is_deferring) {
       leave(key, true);
@@ -281,6 +296,10 @@ private:
     spdlog::warn("fetch {}: will retry: {}", key.id, to_string(why));
     reservations_.erase(key.id);
     leave(key, false);
+    queue_later(key);
+  }
+
+  void queue_later(const fetch_key& key) {
     run_after(self(), env().commits.timer, disk_retries_.next().value_or(stall_timeout), [this, key] {
       scheduler_.add(key);
       schedule();

@@ -94,14 +94,17 @@ result<std::vector<cid>> public_entries::add_root(const cid& root, std::size_t m
 status public_entries::update() const {
   using namespace entry_listing;
   const auto state = store->snapshot();
-  std::vector<cid> withdrawn;
+  std::vector<cid> listed;
   WEIR_CHECK(store->local_scan(roots_table, {}, [&](std::string_view key, std::string_view) {
-    if (const auto root = records::decode_key<cid>(key); root && !is_public_dag(*state, *root).value_or(true))
-      withdrawn.push_back(*root);
+    if (const auto root = records::decode_key<cid>(key))
+      listed.push_back(*root);
     return !*stopping;
   }));
-  for (const auto& root : withdrawn)
-    WEIR_CHECK(remove_root(*store, root));
+  for (const auto& root : listed) {
+    WEIR_TRY(const bool is_public, is_public_dag(*state, root));
+    if (!is_public)
+      WEIR_CHECK(remove_root(*store, root));
+  }
   status outcome;
   WEIR_CHECK(state->each<public_root>([&](const stored<public_root>& root) {
     if (const auto added = add_root(root.value.cid, 0); !added)
@@ -115,17 +118,18 @@ status public_entries::each(const records::reader& state,
                             const std::function<void(const cid& root, const cid& entry)>& visit) const {
   using namespace entry_listing;
   cid current;
-  bool is_public = false;
-  return store->local_scan(entries_table, {}, [&](std::string_view key, std::string_view) {
+  result<bool> is_public = false;
+  WEIR_CHECK(store->local_scan(entries_table, {}, [&](std::string_view key, std::string_view) {
     if (const auto parts = records::decode_key<entry_key>(key)) {
       const auto& [root, entry] = *parts;
       if (std::exchange(current, root) != root)
-        is_public = is_public_dag(state, root).value_or(false);
-      if (is_public)
+        is_public = is_public_dag(state, root);
+      if (is_public && *is_public)
         visit(root, entry);
     }
-    return !*stopping;
-  });
+    return is_public.ok() && !*stopping;
+  }));
+  return is_public ? status{} : is_public.error();
 }
 
 } // namespace weir::routing

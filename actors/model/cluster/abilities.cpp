@@ -59,11 +59,12 @@ source_access source_access_of(const cluster_context& cluster, const member_id& 
   return found->second ? source_access::readable : source_access::missing;
 }
 
-std::vector<member> members_with_source(const cluster_context& cluster, const records::reader& state,
-                                        const std::string& dataset_id) {
+result<std::vector<member>> members_with_source(const cluster_context& cluster, const records::reader& state,
+                                                const std::string& dataset_id) {
   const auto reports = cluster.abilities.load();
   std::vector<member> readers, unchecked;
-  for (const auto& stored : state.list<member>().value_or({})) {
+  WEIR_TRY(const auto members, state.list<member>());
+  for (const auto& stored : members) {
     const auto& m = stored.value;
     if (!m.core || (m.id != cluster.self && !(reports && reports->contains(m.id))))
       continue;

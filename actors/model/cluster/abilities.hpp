@@ -49,7 +49,7 @@ source_access source_access_of(const cluster_context& cluster, const member_id& 
 
 /// The responsive core members that report the source as readable, in the order of their ids. If there are none, those
 /// for which it is unknown. Empty if all report it as missing.
-std::vector<member> members_with_source(const cluster_context& cluster, const records::reader& state,
-                                        const std::string& dataset_id);
+result<std::vector<member>> members_with_source(const cluster_context& cluster, const records::reader& state,
+                                                const std::string& dataset_id);
 
 } // namespace weir::cluster

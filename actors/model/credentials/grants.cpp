@@ -61,6 +61,13 @@ result<caller> caller_for_collection(const caller& who, const records::reader& s
   return grant ? caller_through(who, state, grant->value) : who;
 }
 
+result<caller> caller_with_usable_grant(const caller& who, const records::reader& state, const std::string& id) {
+  auto through = caller_for_collection(who, state, id);
+  if (!through && (through.error().code == errc::forbidden || through.error().code == errc::not_found))
+    return who;
+  return through;
+}
+
 result<caller> caller_with_grant(const s3_key& key, const records::reader& state) {
   if (key.granted.value.empty())
     return caller_of_s3_key(key);
@@ -78,7 +85,7 @@ result<bool> has_content(const records::reader& state, const collection_id& id, 
 result<bool> is_content_granted(const caller& who, const records::reader& state, const content_id& content) {
   WEIR_TRY(const auto all, collections_with(state, content));
   for (const auto& id : all) {
-    WEIR_TRY(const auto through, caller_for_collection(who, state, id.value));
+    WEIR_TRY(const auto through, caller_with_usable_grant(who, state, id.value));
     if (through.owner != who.owner)
       return true;
   }

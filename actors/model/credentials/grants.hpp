@@ -24,6 +24,8 @@ std::optional<grant_use> grant_use_of(const caller& who);
 /// The caller for a request that names the collection `id`: `who`, unless that is the id of a collection that was
 /// granted to her. errc::forbidden while its owner is disabled. Never use the result for anything but that collection.
 result<caller> caller_for_collection(const caller& who, const records::reader& state, const std::string& id);
+/// The same, but a grant whose collection is gone or whose owner is disabled counts as none.
+result<caller> caller_with_usable_grant(const caller& who, const records::reader& state, const std::string& id);
 /// The caller that an S3 key stands for, also one that was made for a granted collection.
 result<caller> caller_with_grant(const s3_key& key, const records::reader& state);
 

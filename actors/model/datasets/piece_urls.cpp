@@ -56,13 +56,13 @@ std::string listener_tag(const cluster::cluster_context* cluster) {
   return token_hash(cluster != nullptr ? cluster->self : process_id);
 }
 
-bool is_own_listener_tag(const cluster::cluster_context* cluster, const records::reader& state,
-                         const std::string& tag) {
+result<bool> is_own_listener_tag(const cluster::cluster_context* cluster, const records::reader& state,
+                                 const std::string& tag) {
   if (cluster == nullptr)
     return tag == listener_tag(nullptr);
-  return std::ranges::any_of(state.list<cluster::member>().value_or({}), [&tag](const stored<cluster::member>& m) {
-    return m.value.core && token_hash(m.value.id) == tag;
-  });
+  WEIR_TRY(const auto members, state.list<cluster::member>());
+  return std::ranges::any_of(
+      members, [&tag](const stored<cluster::member>& m) { return m.value.core && token_hash(m.value.id) == tag; });
 }
 
 } // namespace weir::datasets

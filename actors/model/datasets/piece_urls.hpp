@@ -29,6 +29,7 @@ result<std::uint64_t> external_size(const records::reader& state, const replicat
 inline constexpr const char *listener_tag_path = "/piece/health", *listener_tag_header = "Weir-Listener";
 std::string listener_tag(const cluster::cluster_context* cluster);
 /// Whether it is the tag of this node, or of another member of its cluster.
-bool is_own_listener_tag(const cluster::cluster_context* cluster, const records::reader& state, const std::string& tag);
+result<bool> is_own_listener_tag(const cluster::cluster_context* cluster, const records::reader& state,
+                                 const std::string& tag);
 
 } // namespace weir::datasets

@@ -34,19 +34,20 @@ bool is_damaged_for_good(const records::reader& state, const cid& piece_id) {
   return failure && failure->value.problem.code == errc::corrupt;
 }
 
-problem loss_by_source(const records::reader& state, const content_id& car, const cid& piece_id) {
-  const auto failure = state.get<source_failure>(piece_id);
+result<problem> loss_by_source(const records::reader& state, const content_id& car, const cid& piece_id) {
+  WEIR_TRY(const auto failure, state.find<source_failure>(piece_id));
   if (!failure || (failure->value.problem.code != errc::not_found && failure->value.problem.code != errc::changed))
-    return {};
-  const auto mark = managed_content(state, car).value_or({});
-  const auto set = mark ? state.get<dataset>(mark->dataset) : fail(errc::not_found);
+    return problem{};
+  WEIR_TRY(const auto mark, managed_content(state, car));
+  WEIR_TRY(const auto set, mark ? state.find<dataset>(mark->dataset) : std::optional<records::stored<dataset>>{});
   if (!set)
-    return {};
-  return {errc::changed,
-          failure->value.problem.message
-              + " No provider has that CAR. A rescan finds a file that was moved. Otherwise bring it back, or give it "
-                "up with `weir prep rescan "
-              + command_argument(set->value) + " --forget-lost`."};
+    return problem{};
+  return problem{
+      errc::changed,
+      failure->value.problem.message
+          + " No provider has that CAR. A rescan finds a file that was moved. Otherwise bring it back, or give it "
+            "up with `weir prep rescan "
+          + command_argument(set->value) + " --forget-lost`."};
 }
 
 result<transaction_builder> record_source_read(const records::reader& state, const cid& piece_id,

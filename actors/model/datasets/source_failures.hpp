@@ -25,7 +25,7 @@ bool is_damaged_for_good(const records::reader& state, const cid& piece_id);
 
 /// The problem of a data set's CAR that is lost because one of its files has changed or is gone. It has the code
 /// errc::changed, and names the file and the command that gives it up. None if the source has not failed in that way.
-problem loss_by_source(const records::reader& state, const content_id& car, const cid& piece_id);
+result<problem> loss_by_source(const records::reader& state, const content_id& car, const cid& piece_id);
 
 /// Records the outcome of producing the CAR from its source. Errors that say nothing about the source change nothing.
 result<transaction_builder> record_source_read(const records::reader& state, const cid& piece_id,

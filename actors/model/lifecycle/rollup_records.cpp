@@ -141,11 +141,15 @@ struct rolling {
   }
 
   /// A data set's CAR that cannot be generated again can be lost even before it has a replication.
-  bool is_only_in_piece(const content& c, const content_places& places) const {
-    const auto mark = datasets::managed_content(state, c.id).value_or({});
-    return mark && state.get<dataset>(mark->dataset) && !places.parts.empty()
-           && !datasets::has_working_source(state, places.parts[0].piece)
-           && !datasets::is_replaced_content(state, c).value_or(false);
+  result<bool> is_only_in_piece(const content& c, const content_places& places) const {
+    WEIR_TRY(const auto mark, datasets::managed_content(state, c.id));
+    if (!mark || places.parts.empty())
+      return false;
+    WEIR_TRY(const auto set, state.find<dataset>(mark->dataset));
+    if (!set || datasets::has_working_source(state, places.parts[0].piece))
+      return false;
+    WEIR_TRY(const bool is_replaced, datasets::is_replaced_content(state, c));
+    return !is_replaced;
   }
 
   /// Vaults count only if `with_vaults` is set.
@@ -154,7 +158,7 @@ struct rolling {
       WEIR_TRY(const bool held, has_copy(id));
       return held || !with_vaults ? result<bool>{held} : vaults::is_in_vault(state, id);
     };
-    const bool only_in_piece = !c.local && is_only_in_piece(c, places);
+    WEIR_TRY(const bool only_in_piece, c.local ? result<bool>{false} : is_only_in_piece(c, places));
     const bool is_here = c.local && !(c.state == content_state::degraded && c.problem.code == errc::corrupt);
     if (is_here || (c.copies == 0 && !only_in_piece))
       return false;
@@ -229,8 +233,9 @@ struct rolling {
     if (is_only_in_vault && !after.problem.any())
       after.problem = {errc::not_found, "Only a vault has the content. Attach it, so that the node can place the "
                                         "content again, or run `weir restore`."};
-    if (auto why = after.lost ? datasets::loss_by_source(state, after.id, p.cid) : problem{}; why.any())
-      after.problem = std::move(why);
+    WEIR_TRY(auto loss, after.lost ? datasets::loss_by_source(state, after.id, p.cid) : problem{});
+    if (loss.any())
+      after.problem = std::move(loss);
     after.at_risk =
         is_only_in_vault
         || (s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; }));

@@ -4,6 +4,7 @@
 #include "actors/model/queue/daily_time.hpp"
 #include "actors/model/queue/job_kinds.hpp"
 #include "actors/model/queue/job_schedule.hpp"
+#include "actors/support/or_if_absent.hpp"
 #include "messages/support/retry.hpp"
 #include "messages/types/text.hpp"
 #include "storage/import/saved_patterns.hpp"
@@ -204,7 +205,7 @@ result<transaction_builder> put_job(const records::reader& state, const queue_jo
   if (!known && others.size() >= max_jobs_per_owner)
     return fail(errc::too_large, "The owner has too many jobs. Remove one first.", {},
                 std::to_string(max_jobs_per_owner));
-  auto job = known.value_or({wanted.owner, wanted.name});
+  WEIR_TRY(auto job, or_if_absent(known, {wanted.owner, wanted.name}));
   const auto origin = is_built_in({job.owner, job.name}) && wanted.origin == "api" ? "built-in" : wanted.origin;
   auto settings = wanted.settings;
   // Earlier releases read only H:MM and HH:MM, so other forms are stored as HH:MM.

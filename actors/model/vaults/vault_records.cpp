@@ -4,8 +4,9 @@
 
 namespace weir::vaults {
 
-bool has_vaults(const records::reader& state) {
-  return !state.list<vault>(1).value_or({}).empty();
+result<bool> has_vaults(const records::reader& state) {
+  WEIR_TRY(const auto first, state.list<vault>(1));
+  return !first.empty();
 }
 
 result<std::vector<stored_piece>> files_of_piece(const records::reader& state, const cid& piece) {
@@ -20,8 +21,9 @@ result<bool> is_in_vault(const records::reader& state, const cid& piece) {
   return !files.empty();
 }
 
-bool is_intact_in_vault(const records::reader& state, const cid& piece) {
-  return !std::ranges::all_of(files_of_piece(state, piece).value_or({}), &stored_piece::is_damaged);
+result<bool> is_intact_in_vault(const records::reader& state, const cid& piece) {
+  WEIR_TRY(const auto files, files_of_piece(state, piece));
+  return !std::ranges::all_of(files, &stored_piece::is_damaged);
 }
 
 } // namespace weir::vaults

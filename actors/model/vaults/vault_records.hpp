@@ -153,10 +153,10 @@ struct table_of<vaults::stored_piece> {
 
 namespace weir::vaults {
 
-bool has_vaults(const records::reader& state);
+result<bool> has_vaults(const records::reader& state);
 /// One for each vault that has the piece.
 result<std::vector<stored_piece>> files_of_piece(const records::reader& state, const cid& piece);
 result<bool> is_in_vault(const records::reader& state, const cid& piece);
-bool is_intact_in_vault(const records::reader& state, const cid& piece);
+result<bool> is_intact_in_vault(const records::reader& state, const cid& piece);
 
 } // namespace weir::vaults

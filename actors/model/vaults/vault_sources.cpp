@@ -28,10 +28,11 @@ std::string source_name(const address& source) {
   return is_vault_address(source) ? "vault " + vault_name_of(source) : filecoin::to_text(source);
 }
 
-std::vector<provider_endpoint> add_vault_sources(const records::reader& state, const cid& piece,
-                                                 std::vector<provider_endpoint> providers) {
-  for (const auto& file : files_of_piece(state, piece).value_or({})) {
-    const auto holder = state.get<vault>(file.vault);
+result<std::vector<provider_endpoint>> add_vault_sources(const records::reader& state, const cid& piece,
+                                                         std::vector<provider_endpoint> providers) {
+  WEIR_TRY(const auto files, files_of_piece(state, piece));
+  for (const auto& file : files) {
+    WEIR_TRY(const auto holder, state.find<vault>(file.vault));
     const bool is_preferred = holder && holder->value.is_folder() && holder->value.is_attached && !file.is_damaged;
     providers.insert(is_preferred ? providers.begin() : providers.end(), {vault_address(file.vault), {}});
   }

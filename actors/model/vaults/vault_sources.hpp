@@ -17,7 +17,7 @@ std::string vault_name_of(const address& source);
 std::string source_name(const address& source);
 
 /// Puts the attached folders that have the piece before `providers`, and S3, absent vaults and damaged files after.
-std::vector<provider_endpoint> add_vault_sources(const records::reader& state, const cid& piece,
-                                                 std::vector<provider_endpoint> providers);
+result<std::vector<provider_endpoint>> add_vault_sources(const records::reader& state, const cid& piece,
+                                                         std::vector<provider_endpoint> providers);
 
 } // namespace weir::vaults

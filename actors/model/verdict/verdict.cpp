@@ -77,7 +77,10 @@ status assess_cars(const records::reader& state, assessor& judge, const std::vec
     WEIR_TRY(const auto part, judge(c.value));
     const bool is_new = replicating && c.value.terms.round.empty() && c.value.state != content_state::removed;
     found.add(is_new ? assessment{data_verdict::in_progress} : part);
-    if (datasets::is_damaged_for_good(state, car.place.piece) && is_with_nobody(state, car.place.piece).value_or(false))
+    if (!datasets::is_damaged_for_good(state, car.place.piece))
+      continue;
+    WEIR_TRY(const bool lacks_deals, is_with_nobody(state, car.place.piece));
+    if (lacks_deals)
       found.add({data_verdict::lost,
                  {errc::corrupt, "A CAR is damaged, and neither its source nor a provider has it. Bring the source "
                                  "back, or run `weir prep rescan --forget-lost`."}});

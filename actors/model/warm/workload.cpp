@@ -93,10 +93,10 @@ result<bulk_additions> read_bulk_additions(const records::reader& state, const p
     if (!d.is_warm() || added == d.life.end() || now - added->at >= fee_window)
       return true;
     const auto is_bulk = is_bulk_piece(state, prices, d);
-    if (is_bulk.value_or(false))
-      found[d.warm.set].push_back(added->at);
     if (!is_bulk)
       outcome = is_bulk.error();
+    else if (*is_bulk)
+      found[d.warm.set].push_back(added->at);
     return outcome.ok();
   }));
   if (!outcome)

@@ -96,9 +96,11 @@ private:
   void note_deal(const deal_uuid& id) {
     const auto state = newest();
     const auto published = state->get<deal>(id);
-    const auto end = published ? end_of_renewal(*state, published->value).value_or(no_epoch) : no_epoch;
-    if (end > renewed_until_) {
-      renewed_until_ = end;
+    const auto end = published ? end_of_renewal(*state, published->value) : published.error();
+    if (!end && end.error().code != errc::not_found) // the pass reads the deals again
+      return mark(catalog_item);
+    if (end && *end > renewed_until_) {
+      renewed_until_ = *end;
       mark(catalog_item);
     }
   }

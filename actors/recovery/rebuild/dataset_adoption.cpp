@@ -12,6 +12,7 @@
 #include "actors/recovery/rebuild/remote_indexes.hpp"
 #include "actors/recovery/rebuild/staged_records.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
+#include "actors/support/or_if_absent.hpp"
 #include "actors/support/service/access.hpp"
 #include "storage/datasets/discarding_sink.hpp"
 #include "storage/pieces/piece_cid.hpp"
@@ -447,7 +448,8 @@ private:
 
   /// Gives the CARs a target before their deals are adopted, so that those count for it and are not bought again.
   status keep_replicated(const dataset& set, bool has_waited) {
-    const auto cars = datasets::dataset_replicas(staged_.state(), set).value_or({}); // a part may be missing
+    // A part may be missing.
+    WEIR_TRY(const auto cars, or_if_absent(datasets::dataset_replicas(staged_.state(), set), {}));
     if (set.state == dataset_state::removed || cars.empty() || !cars.back().is_index)
       return {};
     const auto recorded = datasets::find_replication(staged_.state(), set.id);

@@ -89,7 +89,8 @@ result<catalog_state> continue_history(const step_context& c, bool is_overridden
   // as an ancestor's, and the first fork point of the lineage says where that ended.
   const auto& replayed = c.found.newest;
   const auto fork = std::ranges::find(next.forks, replayed.lineage, &fork_point::lineage);
-  if (fork != next.forks.end() && replayed.through < fork->through && vaults::has_vaults(*c.writer.state()))
+  WEIR_TRY(const bool has_vaults, vaults::has_vaults(*c.writer.state()));
+  if (fork != next.forks.end() && replayed.through < fork->through && has_vaults)
     next.forks.insert(fork, {replayed.lineage, replayed.through});
   next.recovered_at = revision{c.writer.state()->at().value + 1}; // the transaction that stores it
   if (is_overridden)

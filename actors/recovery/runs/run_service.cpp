@@ -25,19 +25,20 @@ struct waiting_buckets {
   bool is_packing = false;
 };
 
-bool is_warm(const domain& env, const records::reader& state, const bucket& b) {
-  return warm::resolves_to_warm(state, env.archive.get(), b.providers.storage).value_or(false);
+result<bool> is_warm(const domain& env, const records::reader& state, const bucket& b) {
+  return warm::resolves_to_warm(state, env.archive.get(), b.providers.storage);
 }
 
 /// Whether a warm piece is about to be built, which takes the catalog along. A bucket's age counts, so that one that is
 /// stuck holds no run back.
 result<bool> is_packing_warm_piece(const domain& env, const records::reader& state, epoch now) {
-  bool found = false;
+  result<bool> found = false;
   WEIR_CHECK(state.each<bucket>([&](const stored<bucket>& row) {
     const auto& b = row.value;
-    found = b.state == bucket_state::init && b.ready != bucket_ready::open && !b.problem.any()
-            && now - b.ready_at < epochs_per_day && is_warm(env, state, b);
-    return !found;
+    if (b.state == bucket_state::init && b.ready != bucket_ready::open && !b.problem.any()
+        && now - b.ready_at < epochs_per_day)
+      found = is_warm(env, state, b);
+    return found && !*found;
   }));
   return found;
 }
@@ -204,7 +205,7 @@ private:
         mark_at(e.subject, std::max(known->second.next_review, known->second.next_count));
     } else {
       if (e.kind == event_kind::bucket_complete)
-        note_aged_bucket(bucket_id{e.subject});
+        report_outcome("reading a completed bucket", note_aged_bucket(bucket_id{e.subject}));
       mark_reviews(is_bad_news(e));
     }
   }
@@ -225,17 +226,21 @@ private:
   }
 
   /// A bucket that has closed by its age takes the waiting runs along, so it is the day's piece of the other backups.
-  void note_aged_bucket(const bucket_id& id) {
-    const auto b = newest()->get<bucket>(id).value_or({}).value;
-    if (b.ready != bucket_ready::age || !is_warm(env(), *newest(), b)
-        || b.ready_at - b.created_at < epochs_per_day - run_end_tolerance)
-      return;
+  status note_aged_bucket(const bucket_id& id) {
+    WEIR_TRY(const auto found, newest()->find<bucket>(id));
+    if (!found)
+      return {};
+    const auto& b = found->value;
+    WEIR_TRY(const bool is_rented, is_warm(env(), *newest(), b));
+    if (b.ready != bucket_ready::age || !is_rented || b.ready_at - b.created_at < epochs_per_day - run_end_tolerance)
+      return {};
     std::set<std::string> carried;
     for (const auto& [key, each] : tracked_)
       if (each.is_deferred)
         carried.insert(key);
     if (!carried.empty())
       aged_piece_ = {b.ready_at, std::move(carried)};
+    return {};
   }
 
   task<std::vector<warm::fee_charge>> charges_for(const owner_id& owner, const bucket_id& place) const {

@@ -122,10 +122,11 @@ result<bool> can_be_read(const records::reader& state, const content& c, const s
     return false;
   if (c.local)
     return true;
-  const auto is_served = [&](const cid& id) {
+  const auto is_served = [&](const cid& id) -> result<bool> {
     if (unreadable.contains(id))
-      return result<bool>{false};
-    return vaults::is_intact_in_vault(state, id) ? result<bool>{true} : has_serving_provider(state, id);
+      return false;
+    WEIR_TRY(const bool is_in_vault, vaults::is_intact_in_vault(state, id));
+    return is_in_vault ? result<bool>{true} : has_serving_provider(state, id);
   };
   WEIR_TRY(const auto places, places_of(state, c.id));
   return has_every_part(places, is_served);

@@ -94,7 +94,8 @@ result<copy_outcome> copy_piece(const piece_copy& job, const piece& p) {
   }
   WEIR_TRY(auto providers, has_providers(job.env) ? sources_of(*state, p.cid) : std::vector<provider_endpoint>{});
   blocking_piece_reader reader{job.link, 0};
-  for (const auto& source : add_vault_sources(*state, p.cid, std::move(providers))) {
+  WEIR_TRY(const auto sources, add_vault_sources(*state, p.cid, std::move(providers)));
+  for (const auto& source : sources) {
     if (source.provider == vault_address(job.to.name))
       continue;
     WEIR_TRY(auto copied, copy_from(job, file, slices_of(reader.copy(p.cid, source)), false, remote_slice));

@@ -37,7 +37,8 @@ status survey_missing(const records::reader& state, const piece& p, const vault&
   }
   survey.missing.push_back(p);
   WEIR_TRY(const bool has_no_provider, repair::has_no_source(state, p.cid));
-  if ((p.local && p.problem.code != errc::corrupt) || !has_no_provider || is_intact_in_vault(state, p.cid))
+  WEIR_TRY(const bool is_in_other_vault, is_intact_in_vault(state, p.cid));
+  if ((p.local && p.problem.code != errc::corrupt) || !has_no_provider || is_in_other_vault)
     survey.held.coming.insert(p.cid);
   return {};
 }

@@ -177,7 +177,10 @@ struct content_actor_state {
   }
 
   caf::result<content> restore(const restore_content& wanted) {
-    if (!can_fetch && !vaults::has_vaults(*d.look()))
+    const auto has_sources = can_fetch ? result<bool>{true} : vaults::has_vaults(*d.look());
+    if (!has_sources)
+      return to_caf(has_sources.error());
+    if (!*has_sources)
       return to_caf(fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL."));
     (void)note_borrowed(d.records(), wanted.id, false); // it is wanted here
     auto promise = self->make_response_promise<content>();

@@ -226,7 +226,8 @@ private:
 
   task<nothing> restore(const caller& who, const change_local_copies& request, unit& work,
                         local_copy_outcome& outcome) {
-    if (!can_fetch_ && !vaults::has_vaults(*newest()))
+    WEIR_CO_TRY(const bool has_sources, can_fetch_ ? result<bool>{true} : vaults::has_vaults(*newest()));
+    if (!has_sources)
       co_return fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL.");
     if (work.piece.empty()) {
       WEIR_AWAIT(const auto restored, ask(restore_local_content{{{}, work.ids.front()}}));

@@ -73,7 +73,8 @@ result<bool> block_ledger::hold_dag(const content& c, bool note_missing) {
 void block_ledger::hold_again(const records::reader& state) {
   const auto marked = records_->local_find(records::local_mark_table, records::local_mark);
   const bool whole = marked && *marked;
-  const bool clustered = cluster::is_clustered(state).value_or(false);
+  const auto in_cluster = cluster::is_clustered(state);
+  const bool clustered = in_cluster && *in_cluster;
   std::size_t count = 0;
   auto look = [&](const content& c) -> status {
     if (whole && !lacks_rows(c.id))
@@ -106,7 +107,7 @@ void block_ledger::hold_again(const records::reader& state) {
                                  std::string{records::pins_are_left}};
     return records_->local_write({&mark, 1}, records::durability::synced);
   };
-  complete_ = whole ? each_waiting_set(state, look_at_set) : look_at_all();
+  complete_ = !in_cluster ? in_cluster.error() : whole ? each_waiting_set(state, look_at_set) : look_at_all();
   if (complete_ && count > 0)
     complete_ = sync();
   if (count > 0)

@@ -21,8 +21,10 @@ void each_of(const records::record_store& local, const owner_id& owner, const Vi
 
 /// A reservation outlives its commit by a moment, in which its bytes must not count twice.
 bool is_open(const records::reader& state, const entry& e) {
-  return e.bytes != 0
-         && (e.becomes.value.empty() || !state.find_raw(table_id::contents, e.becomes.value).value_or(std::nullopt));
+  if (e.bytes == 0 || e.becomes.value.empty())
+    return e.bytes != 0;
+  const auto row = state.find_raw(table_id::contents, e.becomes.value);
+  return !row || !*row; // after a failed read they count, so that the quota holds
 }
 
 } // namespace reserving

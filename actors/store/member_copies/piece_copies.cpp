@@ -43,10 +43,12 @@ bool has_acknowledged_copies(const domain& d, const cid& piece_id) {
   const auto object = state->get<replicated_object>(piece_object(piece_id));
   if (!object)
     return false;
-  auto holders = holders_of(*d.cluster, *state, object->value.id).value_or({});
-  std::erase_if(holders, [&d](const member& m) { return !is_responsive(*d.cluster, m.id); });
-  return holders.size() >= copies_to_await(object->value, read_roster(*d.cluster, *state).value_or({}),
-                                           d.cluster->settings.ack_replicas);
+  auto holders = holders_of(*d.cluster, *state, object->value.id);
+  const auto members = read_roster(*d.cluster, *state);
+  if (!holders || !members) // `await_piece_copies` reports the error
+    return false;
+  std::erase_if(*holders, [&d](const member& m) { return !is_responsive(*d.cluster, m.id); });
+  return holders->size() >= copies_to_await(object->value, *members, d.cluster->settings.ack_replicas);
 }
 
 void await_piece_copies(caf::scheduled_actor* self, const domain& d, const cid& piece_id, const commit_done& done) {
@@ -90,8 +92,12 @@ void fetch_piece_to_serve(caf::scheduled_actor* self, const domain& d, const cid
 void release_spare_piece(caf::scheduled_actor* self, const domain& d, const std::shared_ptr<piece_shelf>& shelf,
                          const cid& piece_id) {
   auto is_spare = [d, shelf, piece_id] {
-    return !d.stopping->load() && shelf->has_file(piece_id)
-           && is_spare_piece(*d.cluster, *d.look(), piece_id).value_or(false);
+    if (d.stopping->load() || !shelf->has_file(piece_id))
+      return false;
+    const auto spare = is_spare_piece(*d.cluster, *d.look(), piece_id);
+    if (!spare)
+      d.health().log_error("piece " + piece_id.text() + " is kept, because its copies cannot be read", spare.error());
+    return spare && *spare;
   };
   const auto object = d.look()->get<replicated_object>(piece_object(piece_id));
   if (!object || !is_spare())

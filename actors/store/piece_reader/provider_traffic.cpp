@@ -58,8 +58,12 @@ provider_traffic provider_traffic::with_vaults(caf::scheduled_actor* self, const
                                                const fetcher_actor& fetcher) {
   auto made = of_actor(self, d, fetcher);
   made.sources = [d, providers = std::move(made.sources)](const cid& id) {
-    return vaults::add_vault_sources(*d.look(), id,
-                                     has_providers(d) ? providers(id) : std::vector<provider_endpoint>{});
+    auto remote = has_providers(d) ? providers(id) : std::vector<provider_endpoint>{};
+    auto all = vaults::add_vault_sources(*d.look(), id, remote);
+    if (all)
+      return *std::move(all);
+    d.health().log_error("piece " + id.text() + ": cannot read which vaults have it", all.error());
+    return remote;
   };
   made.record = [d, record = std::move(made.record)](const address& from, const cid& id, const error& e,
                                                      const records::facts& details) {

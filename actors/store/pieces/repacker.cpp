@@ -154,14 +154,24 @@ struct repacker_state {
         promise.deliver(to_caf(s.error()));
         return;
       }
-      auto old = d.look()->get<piece>(id);
-      const bool replaced =
-          old && (old->value.state == piece_state::retired || find_vacated(*d.look(), id).value_or({}).has_value());
-      if (replaced)
+      const auto replaced = is_replaced_piece(*d.look(), id);
+      if (!replaced) {
+        promise.deliver(to_caf(replaced.error()));
+        return;
+      }
+      if (*replaced)
         spdlog::info("piece {} was repacked, because too few providers accept its size", id.text());
-      promise.deliver(replaced);
+      promise.deliver(*replaced);
     });
     return promise;
+  }
+
+  static result<bool> is_replaced_piece(const records::reader& state, const cid& id) {
+    WEIR_TRY(const auto old, state.find<piece>(id));
+    if (!old || old->value.state == piece_state::retired)
+      return old.has_value();
+    WEIR_TRY(const auto vacated, find_vacated(state, id));
+    return vacated.has_value();
   }
 
   static constexpr const char* name = "piece_repacker";

@@ -186,10 +186,14 @@ std::uint64_t download_plan::usable_size(const cid& piece_id, piece_sizes& sizes
     return known->second;
   const auto& d = *context_.d;
   const auto state = d.look();
-  if (d.cluster && !only_providers_)
-    for (const auto& holder : cluster::holders_of(*d.cluster, *state, cluster::piece_object(piece_id)).value_or({}))
+  if (d.cluster && !only_providers_) {
+    const auto holders = cluster::holders_of(*d.cluster, *state, cluster::piece_object(piece_id));
+    if (!holders) // its blocks are then read one by one, outside the plan
+      return 0;
+    for (const auto& holder : *holders)
       if (holder.id != d.cluster->self && cluster::is_responsive(*d.cluster, holder.id))
         return 0;
+  }
   const auto found = state->get<piece>(piece_id);
   if (found && !context_.traffic.sources(piece_id).empty())
     known->second = found->value.plain_size();

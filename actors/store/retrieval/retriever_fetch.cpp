@@ -31,7 +31,10 @@ bool is_folder_node(const cid& id, bytes_view block) {
 } // namespace
 
 bool retriever_state::has_sources() const {
-  return parts.fetcher && (has_providers(d) || vaults::has_vaults(*d.look()));
+  if (!parts.fetcher)
+    return false;
+  const auto has_any = has_providers(d) ? result<bool>{true} : vaults::has_vaults(*d.look());
+  return !has_any || *has_any; // a fetch reads its sources again
 }
 
 bool retriever_state::may_fetch(const open_one& r) const {

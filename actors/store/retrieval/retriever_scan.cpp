@@ -24,9 +24,14 @@ struct retriever_state::offset_search {
 void retriever_state::fetch_by_scan(const read_ptr& r, const cid& block, bool damaged, const finish& done) {
   const auto search = std::make_shared<offset_search>(offset_search{r, block, damaged, done});
   const auto state = d.look();
-  for (const auto& root : {block, r->source->current_root(), r->source->first_block()})
-    if (search->segments.empty() && !root.empty())
-      search->segments = unindexed_segments(*state, *index, root).value_or({});
+  for (const auto& root : {block, r->source->current_root(), r->source->first_block()}) {
+    if (!search->segments.empty() || root.empty())
+      continue;
+    auto segments = unindexed_segments(*state, *index, root);
+    if (!segments)
+      return done(segments.error());
+    search->segments = *std::move(segments);
+  }
   search->is_certain = !search->segments.empty();
   if (!search->is_certain) // a reader whose root came from the folder cache has not named it
     search->segments = scans.unfinished();

@@ -19,7 +19,9 @@ http::handler with_token_check(services& node, http::handler next) {
       return (*next)(x);
     requests_of(node).add(x);
     const auto behind = credentials::token_behind(*node.newest(), token, node.clock());
-    check_token(node, behind.value_or(""), [next, x] { (*next)(x); });
+    if (!behind) // the admission reads it again, and answers with the error
+      return (*next)(x);
+    check_token(node, *behind, [next, x] { (*next)(x); });
   };
 }
 

@@ -41,8 +41,10 @@ void open_requests::schedule_check(const caller& who) {
 
 void open_requests::ask_auth_server(const http::exchange_ptr& x) {
   const auto secret = token_of(x->request(), node_.rules);
-  const auto token = credentials::token_behind(*node_.newest(), secret, node_.clock()).value_or("");
-  check_token(node_, token, [node = &node_, x, hash = token_hash(token)] {
+  const auto token = credentials::token_behind(*node_.newest(), secret, node_.clock());
+  if (!token) // the next check of the open requests reads it again
+    return;
+  check_token(node_, *token, [node = &node_, x, hash = token_hash(*token)] {
     if (const auto who = local_or_remote_caller(*node, hash); !who && who.error().code == errc::unauthenticated)
       x->abort();
   });

@@ -88,7 +88,7 @@ task<json::value> stats(const request& r) {
 }
 
 task<json::value> config(const request& r) {
-  const auto options = options_in_force(*r.node->newest(), r.node->options).value_or(r.node->options);
+  WEIR_TRY(const auto options, options_in_force(*r.node->newest(), r.node->options));
   const auto primary = json::object_of(settings_in_force(options));
   return json::object({{"data", json::object({{"primary", primary}, {"shuttles", json::array()}})}});
 }

@@ -34,7 +34,7 @@ result<s3_key> find_access_key(const s3_call& c, const std::string& access_key) 
            found ? is_creator_revoked(*state, found->value.owner, s3_key_credential(access_key)) : true);
   if (ended || (found->value.expires.value != 0 && found->value.expires < c.now()))
     return c.refuse_as(errors::invalid_access_key_id, "The access key is unknown, revoked or expired.");
-  add_cors_headers(c, *state, found->value);
+  WEIR_CHECK(add_cors_headers(c, *state, found->value));
   return std::move(found->value);
 }
 

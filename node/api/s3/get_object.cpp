@@ -14,8 +14,12 @@ namespace weir::api::s3 {
 object_reader::object_reader(const s3_call& c, const collection_entry& entry, std::uint64_t offset,
                              std::uint64_t length)
     : call_{c}, unchecked_{entry.cid.codec() == codec::raw ? content_id{} : entry.content},
-      file_{*c.node,   c.x,    reader_for(c, {{}, {}, {}, read_from::local_or_provider, entry.cid}),
-            entry.cid, offset, length} {}
+      file_{*c.node,
+            c.x,
+            std::make_shared<step_reader>(*c.node, c.node->self, c.who.owner, read_from::local_or_provider, entry.cid),
+            entry.cid,
+            offset,
+            length} {}
 
 task<http::owned_bytes> object_reader::next() {
   // A removal before the reader's lease may be deleting the blocks. A single block is read whole or not at all.
@@ -53,8 +57,8 @@ result<http::range_answer> selected_range(const s3_call& c, const collection_ent
   return range;
 }
 
-void add_version_headers(const s3_call& c, const collections::found_version& found, http::headers& fields) {
-  const auto policy = collections::policy_of(*c.newest(), found.entry.collection).value_or({});
+status add_version_headers(const s3_call& c, const collections::found_version& found, http::headers& fields) {
+  WEIR_TRY(const auto policy, collections::policy_of(*c.newest(), found.entry.collection));
   if (policy.versioning != versioning_state::off)
     fields.add("x-amz-version-id", found.id());
   if (found.is_current())
@@ -62,6 +66,7 @@ void add_version_headers(const s3_call& c, const collections::found_version& fou
   if (const auto count = collections::tags_of(found.entry.headers).size(); count != 0)
     fields.add("x-amz-tagging-count", std::to_string(count));
   add_lock_headers(found.entry, fields);
+  return {};
 }
 
 /// s3fs reads a mode as a decimal number, and takes a folder with an octal one for a file of an unknown type.
@@ -77,7 +82,7 @@ void adapt_mode_to_client(const s3_call& c, const collection_entry& entry, http:
   }
 }
 
-http::headers object_headers(const s3_call& c, const collections::found_version& found, bool whole) {
+result<http::headers> object_headers(const s3_call& c, const collections::found_version& found, bool whole) {
   const auto& entry = found.entry;
   // An uploaded page must not run scripts on the node's host name, whose cookies it would share.
   http::headers fields{{"ETag", http::entity_tag(entry.etag)},
@@ -93,7 +98,7 @@ http::headers object_headers(const s3_call& c, const collections::found_version&
   const auto part = whole ? 0 : parse_unsigned(c.parameter("partNumber")).value_or(0);
   if (c.request().header("x-amz-checksum-mode") == "ENABLED" && (whole || part != 0))
     add_checksum_headers(entry, part, fields);
-  add_version_headers(c, found, fields);
+  WEIR_CHECK(add_version_headers(c, found, fields));
   if (c.request().verb == http::method::head)
     add_restore_headers(c, entry, fields);
   if (!fields.has("x-amz-meta-cid"))
@@ -115,11 +120,14 @@ task<nothing> send_object(const s3_call& c, const collections::found_version& fo
   const auto condition = evaluate_conditions(c.request(), {}, entry);
   if (condition == read_condition::failed)
     return fail(errc::precondition, "If-Match or If-Unmodified-Since does not hold.");
-  if (condition == read_condition::not_modified)
-    return c.respond(304, object_headers(c, found, false));
+  if (condition == read_condition::not_modified) {
+    WEIR_TRY(auto unchanged, object_headers(c, found, false));
+    return c.respond(304, std::move(unchanged));
+  }
   WEIR_TRY(const auto range, selected_range(c, entry));
   const bool whole = range.what == http::range_answer::kind::whole;
-  http::head head{whole ? 200 : 206, c.with_response_fields(object_headers(c, found, whole)), range.length};
+  WEIR_TRY(auto fields, object_headers(c, found, whole));
+  http::head head{whole ? 200 : 206, c.with_response_fields(std::move(fields)), range.length};
   if (!whole)
     head.fields.add("Content-Range", range.field);
   if (range.length == 0 || c.request().verb == http::method::head) {

@@ -119,13 +119,13 @@ nothing respond_completed(const s3_call& c, const collection_entry& entry) {
 }
 
 /// Tells when a lifecycle rule will abort the upload.
-http::headers abort_headers(const s3_call& c, const multipart_upload& upload) {
-  const auto policy = collections::policy_of(*c.newest(), upload.collection).value_or({});
+result<http::headers> abort_headers(const s3_call& c, const multipart_upload& upload) {
+  WEIR_TRY(const auto policy, collections::policy_of(*c.newest(), upload.collection));
   const auto expiry = collections::upload_expiry(policy, upload.path, upload.created);
   if (!expiry)
-    return {};
-  return {{"x-amz-abort-date", http_time(expiry->time)},
-          {"x-amz-abort-rule-id", http::percent_encode(expiry->rule, true)}};
+    return http::headers{};
+  return http::headers{{"x-amz-abort-date", http_time(expiry->time)},
+                       {"x-amz-abort-rule-id", http::percent_encode(expiry->rule, true)}};
 }
 
 void write_declared_checksum(xml_writer& out, const multipart_upload& upload) {
@@ -141,7 +141,7 @@ task<nothing> create_multipart(const s3_call& c) {
   WEIR_CO_TRY(begin.other_headers, requested_headers(c, into.id));
   WEIR_CO_CHECK(declare_checksum(c, begin.other_headers));
   WEIR_AWAIT(const auto upload, call(c, std::move(begin)));
-  auto fields = abort_headers(c, upload);
+  WEIR_CO_TRY(auto fields, abort_headers(c, upload));
   if (const auto checksum = checksum_of(upload); checksum.kind != nullptr) {
     fields.add("x-amz-checksum-algorithm", std::string{algorithm_name(*checksum.kind)});
     fields.add("x-amz-checksum-type", std::string{checksum.type});
@@ -208,7 +208,8 @@ task<nothing> list_parts(const s3_call& c) {
       out.text(part.checksum.substr(0, colon), part.checksum.substr(colon + 1));
     out.close();
   }
-  co_return c.respond(out, abort_headers(c, upload));
+  WEIR_CO_TRY(auto fields, abort_headers(c, upload));
+  co_return c.respond(out, std::move(fields));
 }
 
 task<nothing> list_uploads(const s3_call& c) {

@@ -70,7 +70,9 @@ http::headers stored_object_headers(const s3_call& c, const collection_entry& en
   fields.add("ETag", http::entity_tag(entry.etag));
   fields.add("x-amz-meta-cid", entry.cid.text());
   add_checksum_headers(entry, 0, fields);
-  if (!collections::backup_warning(*c.newest(), entry.collection, entry.path).empty())
+  if (const auto warning = collections::backup_warning(*c.newest(), entry.collection, entry.path); !warning)
+    fields.add("x-weir-warning", "The node cannot read whether this bucket is a backup.");
+  else if (!warning->empty())
     fields.add("x-weir-warning", "This bucket is a backup. Its next run deletes or replaces what its source lacks.");
   if (const auto policy = collections::policy_of(*c.newest(), entry.collection))
     add_expiration_header(*policy, entry, fields);

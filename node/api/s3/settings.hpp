@@ -32,7 +32,7 @@ task<nothing> delete_cors(const s3_call& c);
 /// Answers OPTIONS, which is never signed.
 task<nothing> answer_preflight(const s3_call& c);
 /// Adds the headers of the matching rule, if the request has an Origin and the key reaches the bucket.
-void add_cors_headers(const s3_call& c, const records::reader& state, const s3_key& key);
+status add_cors_headers(const s3_call& c, const records::reader& state, const s3_key& key);
 
 // settings/object_lock.cpp
 task<nothing> get_lock_configuration(const s3_call& c);

@@ -22,9 +22,12 @@ struct scrape {
         totals{report.totals}, swarm{peers.swarm}, dhts{peers.dhts} {
     for (const auto& s : schedulers_of(node.options.schedulers, node.options.hot_layer))
       open_jobs[s.name] = 0;
-    for (const auto& key : records->keys<records::ffs_open_jobs>().value_or({})) {
-      ++open_jobs[std::get<0>(key)];
-      ++all_open_jobs;
+    if (const auto keys = records->keys<records::ffs_open_jobs>()) {
+      for (const auto& key : *keys)
+        ++open_jobs[std::get<0>(key)];
+      all_open_jobs = keys->size();
+    } else {
+      open_jobs.clear(); // no sample, instead of a zero
     }
     (void)records->each<ffs::webhook>([&](const stored<ffs::webhook>& h) {
       ++(h.value.failures > 0 ? failing_hooks : delivering_hooks);

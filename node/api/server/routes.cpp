@@ -142,18 +142,20 @@ status read_and_run(const operation& op, http_call c) {
 }
 
 /// The unfinished upload that the request continues, if it does.
-std::optional<upload_key> continued_upload(const operation& op, const http_call& c) {
+result<std::optional<upload_key>> continued_upload(const operation& op, const http_call& c) {
   const auto& r = c.x->request();
   if (op.path.starts_with("/uploads/{id}"))
-    return upload_key{std::string{r.capture("id")}};
+    return std::optional{upload_key{std::string{r.capture("id")}}};
   if (!op.path.starts_with("/collections/{id}/uploads/{upload}"))
-    return std::nullopt;
+    return std::optional<upload_key>{};
   const std::string id{r.capture("id")};
   const auto state = c.newest();
-  const auto into = find_collection(credentials::caller_for_collection(c.who, *state, id).value_or(c.who), *state, id);
+  WEIR_TRY(const auto through, credentials::caller_with_usable_grant(c.who, *state, id));
+  const auto into = find_collection(through, *state, id);
   if (!into)
-    return std::nullopt;
-  return upload_key{std::string{r.capture("upload")}, into->id, std::string{r.params.get("path").value_or("")}};
+    return std::optional<upload_key>{};
+  return std::optional{
+      upload_key{std::string{r.capture("upload")}, into->id, std::string{r.params.get("path").value_or("")}}};
 }
 
 status start_operation(const operation& op, http_call c) {
@@ -163,7 +165,7 @@ status start_operation(const operation& op, http_call c) {
     WEIR_TRY(c.instance, authorize_instance(c.who, std::string{r.capture("instance")}, *c.node->commits.records));
   }
   c.balanced = is_balanced(r);
-  const auto upload = c.node->cluster ? continued_upload(op, c) : std::nullopt;
+  WEIR_TRY(const auto upload, c.node->cluster ? continued_upload(op, c) : std::optional<upload_key>{});
   if (!upload)
     return read_and_run(op, std::move(c));
   relay_upload(c, c.x, relayed_listener::api, *upload).then([&op, c](const result<bool>& is_relayed) {

@@ -207,13 +207,29 @@ task<opened_car> open_unverified_car(services& node, piece p, bool has_file) {
   co_return opened_car{{}, read};
 }
 
-bool needs_member_copy(services& node, const cid& piece_id, const std::filesystem::path& path) {
+result<bool> needs_member_copy(services& node, const cid& piece_id, const std::filesystem::path& path) {
+  if (!node.cluster)
+    return false;
   const auto state = node.newest();
   const auto object = cluster::piece_object(piece_id);
-  if (!node.cluster || cluster::holders_of(*node.cluster, *state, object).value_or({}).empty())
-    return false;
+  WEIR_TRY(const auto holders, cluster::holders_of(*node.cluster, *state, object));
+  WEIR_TRY(const bool is_holder, cluster::is_holder(*node.cluster, *state, object));
   std::error_code code;
-  return !std::filesystem::exists(path, code) || !cluster::is_holder(*node.cluster, *state, object).value_or(false);
+  return !holders.empty() && (!is_holder || !std::filesystem::exists(path, code));
+}
+
+/// Whether the CAR must first be copied from a member, or for a user be fetched back from a provider.
+result<bool> needs_copy_to_send(services& node, const piece& p, const std::filesystem::path& path,
+                                bool is_for_provider) {
+  const auto state = node.newest();
+  if (is_for_provider && datasets::can_generate_here(node.cluster.get(), *state, p.cid))
+    return false;
+  if (!is_for_provider && !p.local && !datasets::has_car_source(*state, p.cid)) {
+    WEIR_TRY(const auto providers, sources_of(*state, p.cid));
+    if (!providers.empty())
+      return true;
+  }
+  return needs_member_copy(node, p.cid, path);
 }
 
 /// Returns a reader of the piece as providers get it.
@@ -272,11 +288,10 @@ void send_car(services& node, const http::exchange_ptr& x, const placement& plac
       x->respond(http::response::problem(sent.error()));
   };
   const auto path = local_piece_path(std::filesystem::path{node.options.data} / "pieces", record->value);
-  const bool is_offloaded = !record->value.local && !datasets::has_car_source(*node.newest(), place.piece)
-                            && !sources_of(*node.newest(), place.piece).value_or({}).empty();
-  const bool uses_source =
-      is_for_provider && datasets::can_generate_here(node.cluster.get(), *node.newest(), place.piece);
-  if ((!uses_source && needs_member_copy(node, place.piece, path)) || (is_offloaded && !is_for_provider))
+  const auto needs_copy = needs_copy_to_send(node, record->value, path, is_for_provider);
+  if (!needs_copy)
+    return x->respond(http::response::problem(needs_copy.error()));
+  if (*needs_copy)
     return copy_from_members(node, place.piece).then([send, path, x](const result<piece_claim>& claim) {
       claim ? send(path.string(), *claim) : x->respond(http::response::problem(claim.error()));
     });

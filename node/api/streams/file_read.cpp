@@ -108,13 +108,19 @@ task<http::owned_bytes> file_read::next() {
   });
 }
 
-std::shared_ptr<step_reader> reader_for(const context& c, const open_read& wanted) {
-  const auto root = wanted.root.empty() ? c.newest()->get<content>(wanted.content).value_or({}).value.cid : wanted.root;
+result<std::shared_ptr<step_reader>> reader_for(const context& c, const open_read& wanted) {
+  auto root = wanted.root;
+  if (root.empty()) {
+    WEIR_TRY(const auto found, c.newest()->find<content>(wanted.content));
+    if (found)
+      root = found->value.cid;
+  }
   return std::make_shared<step_reader>(*c.node, c.node->self, c.who.owner, wanted.from, root);
 }
 
 task<opened_download> open_download(context c, open_read wanted) {
-  auto blocks = reader_for(c, wanted); // first, because a removal before its lease may be deleting the blocks
+  // First, because a removal before its lease may be deleting the blocks.
+  WEIR_CO_TRY(auto blocks, reader_for(c, wanted));
   WEIR_CO_TRY(const auto stored, find_readable_content(*c.newest(), wanted));
   const auto found = std::make_shared<unixfs::node_info>();
   auto resolve = [blocks, found, root = stored.cid, wanted](block_source&) -> status {

@@ -10,7 +10,7 @@
 namespace weir::api {
 
 /// Returns a reader for the DAG that `wanted` opens. Call it before the ticket is closed.
-std::shared_ptr<step_reader> reader_for(const context& c, const open_read& wanted);
+result<std::shared_ptr<step_reader>> reader_for(const context& c, const open_read& wanted);
 
 struct opened_download {
   directory_entry entry;

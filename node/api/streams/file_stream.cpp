@@ -144,12 +144,14 @@ private:
 
   status find_contents(std::span<requested_file> files) const {
     const auto state = context_.newest();
-    content found;
+    result<content> found = content{};
     for (auto& file : files) {
-      if (const auto id = file.id(); id != found.id.value)
-        found = find_downloadable_content(context_.who, *state, id).value_or({});
-      file.root = found.cid;
-      file.is_local = found.local && !found.cid.empty();
+      if (const auto id = file.id(); !found || id != found->id.value)
+        found = find_downloadable_content(context_.who, *state, id);
+      if (!found) // the stream leaves it out, and a request for the file alone gets the error
+        continue;
+      file.root = found->cid;
+      file.is_local = found->local && !found->cid.empty();
       if (!file.root.empty() && file.path().empty())
         locate(file, file.root);
     }

@@ -140,7 +140,8 @@ task<nothing> add_tree(tar_output& out, std::shared_ptr<tar_sources> sources, ci
 
 task<nothing> add_tree(tar_output& out, const open_read& read, const read_ticket& opened, tar_name name) {
   const open_ticket closes{*out.call().node, opened};
-  auto sources = std::make_shared<tar_sources>(tar_sources{reader_for(out.call(), read)});
+  WEIR_TRY(auto blocks, reader_for(out.call(), read));
+  auto sources = std::make_shared<tar_sources>(tar_sources{std::move(blocks)});
   sources->upcoming.push_back({opened.entry.cid, wanted_block::links::all});
   return add_tree(out, std::move(sources), opened.entry.cid, std::move(name));
 }

@@ -16,7 +16,7 @@ struct member_view {
   schema::map<std::string> tags, urls;
   std::vector<std::string> lacks{}, missing_sources{};
 
-  static member_view of(const context& c, const cluster::peer_state& state) {
+  static result<member_view> of(const context& c, const cluster::peer_state& state) {
     const auto& m = state.member;
     member_view view{state, m.id == c.node->cluster->self, m.api && m.core ? "both" : m.api ? "api" : "core", {}, {}};
     for (const auto& [name, value] : m.tags)
@@ -24,11 +24,11 @@ struct member_view {
     for (const auto& [name, value] : m.urls)
       view.urls.emplace_back(name, value);
     if (const auto can = cluster::abilities_of(*c.node->cluster, m.id))
-      view.add_abilities(c, *can);
+      WEIR_CHECK(view.add_abilities(c, *can));
     return view;
   }
 
-  void add_abilities(const context& c, const cluster::member_abilities& can) {
+  status add_abilities(const context& c, const cluster::member_abilities& can) {
     if (!can.has_chain && c.node->has_network())
       lacks.emplace_back("chain");
     if (can.has_chain && !can.reads_contracts)
@@ -36,10 +36,12 @@ struct member_view {
     if (!can.can_write)
       lacks.emplace_back("disk");
     if (std::ranges::all_of(can.sources, [](const auto& source) { return source.second; }))
-      return;
-    for (const auto& set : c.newest()->list<dataset>().value_or({}))
+      return {};
+    WEIR_TRY(const auto sets, c.newest()->list<dataset>());
+    for (const auto& set : sets)
       if (cluster::source_access_of(*c.node->cluster, state.member.id, set.value.id) == cluster::source_access::missing)
         missing_sources.push_back(set.value.name);
+    return {};
   }
 
   void describe(schema::builder& f) {
@@ -84,7 +86,8 @@ task<member_list> list(const context& c, const no_request& /*unused*/) {
   WEIR_CO_TRY(const auto pause, r->find<cluster::payment_pause>(cluster::payment_pause::key));
   member_list all{{}, identity ? identity->value.id : "", {}, pause.has_value(), r->at()};
   for (const auto& peer : set.peers) {
-    all.items.push_back(member_view::of(c, peer));
+    WEIR_CO_TRY(auto view, member_view::of(c, peer));
+    all.items.push_back(std::move(view));
     if (peer.leader)
       all.leader = peer.member.id;
   }

@@ -3,6 +3,7 @@
 #include "actors/disk/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/credentials/grants.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "node/operations/collections/safe_runs.hpp"
 #include "storage/records/groups/set_counts.hpp"
@@ -52,7 +53,7 @@ result<page<collection_view>> list_with_grants(const context& c, const collectio
   WEIR_TRY(const auto grants, credentials::grants_to(*state, c.who.owner));
   auto after = is_past_own ? q.after.substr(mark.size()) : std::string{};
   for (const auto& grant : grants) {
-    const auto through = credentials::caller_for_collection(c.who, *state, grant.collection.value).value_or(c.who);
+    WEIR_TRY(const auto through, credentials::caller_with_usable_grant(c.who, *state, grant.collection.value));
     if (grant.collection.value <= after || through.owner == c.who.owner
         || (!q.owner.value.empty() && through.owner != q.owner))
       continue;
@@ -83,7 +84,8 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
       view.warning = "Files were written while the clock was ahead. A read of a time may get the version before "
                      "such a file.";
     assessor judge{*state, evidence_for(c)};
-    auto runs = make_run_judge(c, *state, judge);
+    WEIR_TRY(const bool has_vaults, vaults::has_vaults(*state));
+    auto runs = make_run_judge(c, *state, judge, has_vaults);
     auto assessed = assess_collection(*state, judge, runs, std::move(view));
     merge_if_scattered(c, judge);
     return assessed;
@@ -96,7 +98,8 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
     const auto state = c.newest();
     page<assessed_collection> found{{}, listed.next, listed.at};
     assessor judge{*state, evidence_for(c)};
-    auto runs = make_run_judge(c, *state, judge);
+    WEIR_TRY(const bool has_vaults, vaults::has_vaults(*state));
+    auto runs = make_run_judge(c, *state, judge, has_vaults);
     for (const auto& each : listed.items) {
       WEIR_TRY(found.items.emplace_back(), assess_collection(*state, judge, runs, each));
     }

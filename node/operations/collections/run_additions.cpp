@@ -47,7 +47,7 @@ public:
     for (const auto& place : places.readable()) {
       WEIR_TRY(const auto p, state_.get<piece>(place.piece));
       if (p.value.created >= since)
-        shares_.try_emplace(run->number, state_).first->second.add_place(stored, 1, stored.dag_size, place);
+        WEIR_CHECK(shares_.try_emplace(run->number, state_).first->second.add_place(stored, 1, stored.dag_size, place));
     }
     return {};
   }

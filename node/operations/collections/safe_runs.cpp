@@ -68,14 +68,14 @@ result<moment_safety> judge_moment(const context& c, const moment_request& q) {
 
 } // namespace
 
-recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess) {
+recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess, bool has_vaults) {
   return {*c.node->commits.records,
           state,
           *c.node->actors.archive,
           assess,
           evidence_for(c).read_due,
           *c.node->actors.stopping,
-          !c.node->has_network() && vaults::has_vaults(state)};
+          !c.node->has_network() && has_vaults};
 }
 
 task<recovery::run_safety> get_run_safety(const context& c, const run_safety_request& q) {
@@ -83,7 +83,8 @@ task<recovery::run_safety> get_run_safety(const context& c, const run_safety_req
     const auto state = c.newest();
     WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
     assessor assess{*state, evidence_for(c)};
-    return make_run_judge(c, *state, assess).judge(parent.id, q.path);
+    WEIR_TRY(const bool has_vaults, vaults::has_vaults(*state));
+    return make_run_judge(c, *state, assess, has_vaults).judge(parent.id, q.path);
   });
 }
 

@@ -158,7 +158,8 @@ task<std::optional<next_step>> find_funding_step(context c, warm::account_record
 task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
   using step = std::optional<next_step>;
   constexpr std::chrono::seconds balance_timeout{3};
-  if (!c.node->has_network() && vaults::has_vaults(*c.newest()))
+  WEIR_CO_TRY(const bool has_vaults, vaults::has_vaults(*c.newest()));
+  if (!c.node->has_network() && has_vaults)
     co_return step{};
   if (!c.node->has_network())
     co_return step{{"chain", "Connect the node to a chain. Until then, its data is only on this machine.",
@@ -194,7 +195,8 @@ task<status_view> get_status(const context& c, const no_request&) {
   WEIR_AWAIT(const auto report, read_conditions(c));
   const auto& summary = report.summary;
   status_view view{summary.verdict, summary.dates, summary.contents, condition_list::of(report.conditions)};
-  view.is_encrypted = effective_archive_settings(*c.newest(), c.node->actors.archive.get()).value_or({}).encrypt;
+  if (const auto settings = effective_archive_settings(*c.newest(), c.node->actors.archive.get()))
+    view.is_encrypted = settings->encrypt;
   view.transfers = read_transfers(c);
   view.affected = summary.of(health_of_verdict(summary.verdict));
   WEIR_AWAIT(view.user_collections, read_user_collections(c));

@@ -188,11 +188,11 @@ private:
 };
 
 /// Spares a user with few contents a scan of everybody's.
-std::optional<owned_contents> owned_by_caller(const context& c, const content_list_request& q) {
+result<std::optional<owned_contents>> owned_by_caller(const context& c, const content_list_request& q) {
   if (c.who.admin || q.at || !q.ids.empty() || q.cid || !q.bucket.empty())
-    return std::nullopt;
+    return std::optional<owned_contents>{};
   auto newest = c.newest();
-  auto ids = accounts::content_ids_of(*newest, c.who.owner, max_examined).value_or({});
+  WEIR_TRY(auto ids, accounts::content_ids_of(*newest, c.who.owner, max_examined));
   return ids ? std::optional{owned_contents{*std::move(ids), std::move(newest)}} : std::nullopt;
 }
 
@@ -254,8 +254,9 @@ void content_list_request::describe(schema::builder& f) {
 task<page<content_with_deals>> list_contents(const context& c, const content_list_request& q) {
   auto read = [](const context& c, const content_list_request& q) -> result<page<content_with_deals>> {
     WEIR_TRY(auto owned, selected_by_sets(c, q));
-    if (!owned)
-      owned = owned_by_caller(c, q);
+    if (!owned) {
+      WEIR_TRY(owned, owned_by_caller(c, q));
+    }
     WEIR_TRY(const auto r, owned ? result<snapshot>{owned->records} : c.view(q.at));
     return content_lister{c.who, q, *r, evidence_for(c, q.at)}.run(owned);
   };

@@ -119,13 +119,14 @@ struct content_proofs {
 };
 
 /// The pieces whose files other members of the cluster have, and this one lacks.
-std::vector<cid> pieces_on_other_members(const context& c, const std::vector<placement>& places) {
+result<std::vector<cid>> pieces_on_other_members(const context& c, const std::vector<placement>& places) {
   std::vector<cid> pieces;
   if (const auto shelf = c.node->actors.shelf.lock(); shelf && c.node->cluster)
-    for (const auto& place : places)
-      if (!shelf->has_file(place.piece)
-          && !holders_of(*c.node->cluster, *c.newest(), cluster::piece_object(place.piece)).value_or({}).empty())
+    for (const auto& place : places) {
+      WEIR_TRY(const auto holders, holders_of(*c.node->cluster, *c.newest(), cluster::piece_object(place.piece)));
+      if (!holders.empty() && !shelf->has_file(place.piece))
         pieces.push_back(place.piece);
+    }
   return pieces;
 }
 
@@ -140,7 +141,7 @@ task<content_proofs> prove(const context& c, const content_request& q) {
   WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
   WEIR_CO_TRY(const auto known, places_of(*c.newest(), found.id));
   const auto places = known.readable();
-  const auto absent = pieces_on_other_members(c, places);
+  WEIR_CO_TRY(const auto absent, pieces_on_other_members(c, places));
   if (c.node->cluster && !c.node->cluster->leading && (!absent.empty() || !c.node->actors.piece_prover)) {
     WEIR_AWAIT(auto forwarded, prove_on_leader(c, q));
     co_return forwarded;

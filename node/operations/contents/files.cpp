@@ -37,9 +37,11 @@ result<std::string> granted_path(const caller& who, const records::reader& state
   WEIR_TRY(const auto versions, collections::versions_of(state, id));
   for (const auto& old : versions)
     entries.push_back(old.entry);
-  for (const auto& entry : entries)
-    if (credentials::caller_for_collection(who, state, entry.collection.value).value_or(who).owner != who.owner)
+  for (const auto& entry : entries) {
+    WEIR_TRY(const auto through, credentials::caller_with_usable_grant(who, state, entry.collection.value));
+    if (through.owner != who.owner)
       return entry.path;
+  }
   return no_such("content", id.value);
 }
 
@@ -47,7 +49,10 @@ result<std::string> granted_path(const caller& who, const records::reader& state
 /// through a grant gets the path that she can see.
 result<content> find_own_or_granted_content(const caller& who, const records::reader& state, const std::string& id) {
   auto found = find_content(who, state, id);
-  if (found || !credentials::is_content_granted(who, state, content_id{id}).value_or(false))
+  if (found)
+    return found;
+  WEIR_TRY(const bool is_granted, credentials::is_content_granted(who, state, content_id{id}));
+  if (!is_granted)
     return found;
   WEIR_TRY(auto granted, find_content(local_operator, state, id));
   WEIR_TRY(granted.name, granted_path(who, state, granted.id));
@@ -55,7 +60,8 @@ result<content> find_own_or_granted_content(const caller& who, const records::re
 }
 
 status check_not_dataset_car(const records::reader& state, const content_id& id) {
-  if (const auto mark = datasets::managed_content(state, id).value_or({}); mark && !mark->is_index)
+  WEIR_TRY(const auto mark, datasets::managed_content(state, id));
+  if (mark && !mark->is_index)
     return fail(errc::precondition, "The content is a CAR of a data set. Use `weir retrieve`.", mark->dataset);
   return {};
 }
@@ -64,7 +70,9 @@ status check_not_dataset_car(const records::reader& state, const content_id& id)
 
 result<content> find_downloadable_content(const caller& who, const records::reader& state, const std::string& id) {
   WEIR_TRY(auto found, find_readable_content(state, {{}, content_id{id}, {}, read_from::local_or_provider, {}}));
-  if (!who.sees(found.owner) && !credentials::is_content_granted(who, state, found.id).value_or(false))
+  WEIR_TRY(const bool may_read,
+           who.sees(found.owner) ? result<bool>{true} : credentials::is_content_granted(who, state, found.id));
+  if (!may_read)
     return no_such("content", id);
   if (found.cid.codec() != codec::raw) // the root of such a CAR is a folder
     WEIR_CHECK(check_not_dataset_car(state, found.id));

@@ -144,8 +144,8 @@ result<bool> caller_blocks::is_kept(const cid& id) {
     return false;
   // The search needs the block index, which lacks the pieces of a recovered content. A read can add them at any time,
   // so this test comes first.
-  if (!unindexed_segments(*records_->snapshot(), block_index{records_}, id).value_or({}).empty()
-      && is_own_root(id).value_or(false))
+  WEIR_TRY(const auto unindexed, unindexed_segments(*records_->snapshot(), block_index{records_}, id));
+  if (!unindexed.empty() && is_own_root(id).value_or(false))
     return true;
   if (!search_ || searched_ != id)
     search_.emplace(records_, scope_, searched_ = id);

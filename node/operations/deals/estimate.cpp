@@ -236,10 +236,10 @@ status require_asks(const context& c) {
   return {};
 }
 
-estimate_settings settings_for(const context& c) {
-  const auto in_force = options_in_force(*c.newest(), c.node->options).value_or(c.node->options);
+result<estimate_settings> settings_for(const context& c) {
+  WEIR_TRY(const auto in_force, options_in_force(*c.newest(), c.node->options));
   const auto options = tree_settings(in_force, c.node->figures().network);
-  return {options.pieces, options.limits, options.deals, c.current_epoch(), options.buckets};
+  return estimate_settings{options.pieces, options.limits, options.deals, c.current_epoch(), options.buckets};
 }
 
 /// Goes through the selector first, which answers at once unless providers have yet to be asked.
@@ -254,7 +254,8 @@ task<estimate_view> estimate_subject(const context& c, subject what) {
   if (!warm::is_warm(first)) {
     WEIR_AWAIT_RESULT(std::ignore, c.ask(select_providers{request, first_ask_timeout}));
   }
-  auto work = [c, what, settings = settings_for(c)] { return compute(c, what, settings); };
+  WEIR_CO_TRY(const auto settings, settings_for(c));
+  auto work = [c, what, settings] { return compute(c, what, settings); };
   WEIR_AWAIT_RESULT(auto view, c.run_blocking(pool_lane::read, std::move(work)));
   co_return view;
 }
@@ -301,7 +302,7 @@ task<cost_estimate> estimate_other_kind(const context& c, estimate_request q, bo
   if (as_warm && (!account || c.current_epoch() - account->value.read_at > epochs_per_day)) {
     WEIR_AWAIT_CHECK(c.ask(warm::read_account{.from_chain = true}));
   }
-  auto settings = settings_for(c);
+  WEIR_CO_TRY(auto settings, settings_for(c));
   settings.assumes_warm_providers = true;
   auto work = [state = c.newest(), what = std::move(what), settings] { return cost_of(*state, what, settings); };
   WEIR_AWAIT_RESULT(auto cost, c.run_blocking(pool_lane::read, std::move(work)));

@@ -60,11 +60,17 @@ result<event_page> list(const context& c, const list_request& q) {
   if (position > found.head) // it is from another data folder
     return fail(errc::invalid_argument, "`from` is later than the newest revision.", std::to_string(position.value),
                 std::to_string(found.head.value));
+  status filtered;
   WEIR_TRY(auto filter, q.filter(c.who));
   if (!q.instance.value.empty()) {
     if (!c.who.sees(ffs::owner_of(q.instance)))
       return no_such("instance", q.instance.value);
-    filter.also = [r = c.newest(), &q](const event& e) { return ffs::concerns(*r, q.instance, e).value_or(false); };
+    filter.also = [r = c.newest(), &q, &filtered](const event& e) {
+      const auto is_shown = ffs::concerns(*r, q.instance, e);
+      if (!is_shown)
+        filtered = is_shown.error();
+      return is_shown && *is_shown;
+    };
   }
   std::size_t examined = 0, expanded = 0;
   auto has_room = [&] {
@@ -83,6 +89,7 @@ result<event_page> list(const context& c, const list_request& q) {
         found.items.push_back(*std::move(view));
     }
   }
+  WEIR_CHECK(filtered);
   if (position < found.head)
     found.next = position;
   return found;

@@ -49,8 +49,10 @@ bool event_filter::is_granted(const event& e) const {
   const auto kind = to_string(e.kind);
   if (kind.starts_with("grant."))
     return std::ranges::count(e.fields, records::fact("user", who.owner)) > 0;
-  return newest && (kind.starts_with("entry.") || kind.starts_with("collection."))
-         && credentials::caller_for_collection(who, *newest(), e.subject).value_or(who).sees(e.owner);
+  if (!newest || !(kind.starts_with("entry.") || kind.starts_with("collection.")))
+    return false;
+  const auto through = credentials::caller_for_collection(who, *newest(), e.subject);
+  return through && through->sees(e.owner); // a grant that cannot be read shows nothing
 }
 
 std::vector<record_change> event_filter::changes_of(const committed& t) const {

@@ -144,7 +144,8 @@ task<catalog_view> read_catalog_status(const context& c, const no_request&) {
        has_network = c.node->has_network()]() -> result<catalog_view> {
         WEIR_TRY(const auto review, recovery::review_catalog(*store, *archive, *stopping));
         auto view = view_of_catalog(review, chain);
-        if (!has_network && review.retrievable.empty() && vaults::has_vaults(*store->snapshot()))
+        WEIR_TRY(const bool has_vaults, vaults::has_vaults(*store->snapshot()));
+        if (!has_network && review.retrievable.empty() && has_vaults)
           view.checks.front() = {
               "catalog", "skipped", "The node has no network, so only its vaults have a catalog.", {}};
         WEIR_TRY(const auto pause, store->snapshot()->find<cluster::payment_pause>(cluster::payment_pause::key));

@@ -15,7 +15,10 @@ setup_check check_of_condition(std::string_view name, const condition& c) {
 }
 
 setup_check check_feature_level(const services& node) {
-  const auto level = cluster::feature_level_in(*node.newest()).value_or(0);
+  const auto read = cluster::feature_level_in(*node.newest());
+  if (!read)
+    return {"cluster-level", check_status::failed, "The feature level cannot be read: " + read.error().message};
+  const auto level = *read;
   const bool is_behind = level < cluster::supported_feature_level;
   return {"cluster-level", is_behind ? check_status::warning : check_status::ok,
           "The feature level is " + std::to_string(level) + ", and this member supports "

@@ -86,10 +86,13 @@ std::optional<setup_check> check_first_budget(const services& node, const node_o
 
 /// Only for a node whose new data it applies to.
 std::optional<setup_check> check_data_reduction(const services& node) {
-  const auto settings = effective_archive_settings(*node.newest(), node.actors.archive.get()).value_or({});
-  if (!settings.encrypt)
+  const auto settings = effective_archive_settings(*node.newest(), node.actors.archive.get());
+  if (!settings)
+    return setup_check{"data-reduction", check_status::failed,
+                       "The setting cannot be read: " + settings.error().message};
+  if (!settings->encrypt)
     return std::nullopt;
-  if (settings.data_reduction)
+  if (settings->data_reduction)
     return setup_check{"data-reduction", check_status::ok,
                        "New data is compressed, and large files reuse their blocks."};
   return setup_check{
@@ -101,17 +104,26 @@ class setup_probes : public std::enable_shared_from_this<setup_probes> {
 public:
   setup_probes(context c, task_promise<doctor_report> done) : call_{std::move(c)}, done_{std::move(done)} {}
 
+  status read_settings() {
+    const auto& node = *call_.node;
+    const auto state = node.newest();
+    WEIR_TRY(facts_.options, options_in_force(*state, node.options));
+    WEIR_TRY(facts_.is_warm, warm::resolves_to_warm(*state, node.actors.archive.get(), storage_choice::inherit));
+    WEIR_TRY(const auto settings, effective_archive_settings(*state, node.actors.archive.get()));
+    // The providers of an embedded devnet are in the data folder.
+    facts_.has_catalog = !node.options.chain.empty() && settings.catalog;
+    const unix_ms since{node.clock().value - max_backup_age_days * 24 * 3600 * 1000};
+    WEIR_TRY(const auto backup, queue::find_external_backup(*state, node.options.data, since));
+    facts_.recent_backup = backup.string();
+    return {};
+  }
+
   void start() {
     const auto& node = *call_.node;
-    facts_.options = options_in_force(*node.newest(), node.options).value_or(node.options);
+    facts_.options = node.options;
+    settings_read_ = read_settings(); // damaged records must not keep the doctor from naming them
     facts_.figures = node.figures();
     facts_.services = node.actors.directory->statuses();
-    const unix_ms since{node.clock().value - max_backup_age_days * 24 * 3600 * 1000};
-    facts_.recent_backup = queue::find_external_backup(*call_.newest(), node.options.data, since).string();
-    facts_.is_warm =
-        warm::resolves_to_warm(*call_.newest(), node.actors.archive.get(), storage_choice::inherit).value_or(false);
-    facts_.has_catalog = !node.options.chain.empty() // the providers of an embedded devnet are in the data folder
-                         && effective_archive_settings(*call_.newest(), node.actors.archive.get()).value_or({}).catalog;
     if (node.has_network()) {
       if (!public_url_is_unusable(facts_))
         fetch({.url = node.options.public_url + "/health"}, facts_.public_url);
@@ -228,6 +240,11 @@ private:
     facts_.figures = call_.node->figures();
     doctor_report report;
     auto checks = check_setup(facts_);
+    if (!settings_read_)
+      checks.push_back(
+          {"stored-settings", check_status::failed,
+           "The stored settings cannot be read, so other checks may be wrong: " + settings_read_.error().message,
+           "Run `weir store check`."});
     if (warm_.is_default)
       skip_market_problems(checks);
     checks.insert(checks.end(), warm_.checks.begin(), warm_.checks.end());
@@ -260,6 +277,7 @@ private:
   context call_;
   task_promise<doctor_report> done_;
   setup_facts facts_;
+  status settings_read_;
   std::vector<recovery_check> recovery_checks_;
   warm_findings warm_;
   std::optional<setup_check> reachability_;

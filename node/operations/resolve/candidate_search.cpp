@@ -51,8 +51,9 @@ name_candidate candidate_of(const dataset& set) {
   return {"dataset", set.id, set.name, set.owner, set.index, set.created};
 }
 
-bool candidate_search::reaches(const collection& target) const {
-  return credentials::caller_for_collection(c_.who, state_, target.id.value).value_or(c_.who).sees(target.owner);
+result<bool> candidate_search::reaches(const collection& target) const {
+  WEIR_TRY(const auto through, credentials::caller_with_usable_grant(c_.who, state_, target.id.value));
+  return through.sees(target.owner);
 }
 
 result<name_candidates> candidate_search::by_id(const std::string& id) const {
@@ -60,7 +61,8 @@ result<name_candidates> candidate_search::by_id(const std::string& id) const {
   if (stored_content && c_.who.sees(stored_content->value.owner))
     return name_candidates{content_candidate(stored_content->value)};
   WEIR_TRY(const auto stored_collection, state_.find<collection>(collection_id{id}));
-  if (stored_collection && reaches(stored_collection->value))
+  WEIR_TRY(const bool is_reached, stored_collection ? reaches(stored_collection->value) : result<bool>{false});
+  if (is_reached)
     return name_candidates{collection_candidate(stored_collection->value)};
   WEIR_TRY(const auto set, state_.find<dataset>(id));
   if (set && c_.who.sees(set->value.owner) && set->value.state != dataset_state::removed)
@@ -111,7 +113,8 @@ result<name_candidates> candidate_search::by_name(const std::string& name) const
   if (found.empty())
     WEIR_CHECK(add_pins([&](const pin& p) { return p.name == name; }, found));
   WEIR_TRY(const auto named, collections::find_by_name(state_, owner_, name));
-  if (named && !foreign_ && reaches(*named))
+  WEIR_TRY(const bool is_reached, named && !foreign_ ? reaches(*named) : result<bool>{false});
+  if (is_reached)
     found.push_back(collection_candidate(*named));
   const auto set = datasets::find_dataset(state_, name);
   if (!set && set.error().code != errc::not_found)

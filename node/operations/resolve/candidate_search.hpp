@@ -22,7 +22,7 @@ public:
   /// Contents by their id or CID, or else pins and FFS CIDs. It stops at 1,000 matches.
   result<name_candidates> by_prefix(const std::string& prefix) const;
   /// Whether the caller may see the collection, also through a grant.
-  bool reaches(const collection& target) const;
+  result<bool> reaches(const collection& target) const;
 
 private:
   bool in_scope(const owner_id& owner) const { return c_.who.sees(owner) && (owner != owner_) == foreign_; }

@@ -60,7 +60,8 @@ public:
       if (cid::parse(parts_.dated_name))
         return fail(errc::invalid_argument, "A CID never changes, so it takes no @TIME.", q_.name);
     }
-    for (const auto& reading : readings())
+    WEIR_TRY(const auto all, readings());
+    for (const auto& reading : all)
       if (reading.name.size() == uuid_length) {
         WEIR_TRY(auto found, own.by_id(reading.name));
         if (keep_allowed(found))
@@ -76,13 +77,15 @@ public:
   }
 
 private:
-  bool reaches(const collection& target) const { return candidate_search{c_, state_, owner_, false}.reaches(target); }
+  result<bool> reaches(const collection& target) const {
+    return candidate_search{c_, state_, owner_, false}.reaches(target);
+  }
 
-  std::vector<name_reading> readings() const {
+  result<std::vector<name_reading>> readings() const {
     std::vector<name_reading> all{{parts_.head, parts_.path}};
     if (!parts_.dated_name.empty())
       all.push_back({parts_.dated_name, parts_.path, parts_.time});
-    add_longer_names(all);
+    WEIR_CHECK(add_longer_names(all));
     if (parts_.whole != parts_.head)
       all.insert(q_.whole_name && !parts_.is_collection ? all.begin() : all.end(), name_reading{parts_.whole, {}});
     if (parts_.is_collection) // a name may itself begin with s3://
@@ -92,21 +95,24 @@ private:
   }
 
   /// A collection with a slash in its name is what `weir sync` writes to, so it comes before any shorter name.
-  void add_longer_names(std::vector<name_reading>& all) const {
+  status add_longer_names(std::vector<name_reading>& all) const {
     const auto& text = parts_.whole;
-    const auto add_if_collection = [&](name_reading reading) {
-      const auto named = collections::find_by_name(state_, owner_, reading.name).value_or({});
-      if (named && reaches(*named))
+    const auto add_if_collection = [&](name_reading reading) -> status {
+      WEIR_TRY(const auto named, collections::find_by_name(state_, owner_, reading.name));
+      WEIR_TRY(const bool is_reached, named ? reaches(*named) : result<bool>{false});
+      if (is_reached)
         all.insert(all.begin(), std::move(reading));
+      return {};
     };
     for (auto end = parts_.head.size(); end < std::min(text.size(), collections::max_name);) {
       const auto start = end + 1;
       end = std::min(text.find('/', start), text.size());
       const auto last = split_name("_" + text.substr(start)); // the mark keeps it from being read as a prefix
       if (!last.dated_name.empty())
-        add_if_collection({text.substr(0, start) + last.dated_name.substr(1), last.path, last.time});
-      add_if_collection({text.substr(0, end), last.path});
+        WEIR_CHECK(add_if_collection({text.substr(0, start) + last.dated_name.substr(1), last.path, last.time}));
+      WEIR_CHECK(add_if_collection({text.substr(0, end), last.path}));
     }
+    return {};
   }
 
   /// Removes what s3:// cannot name. Returns whether a candidate is left.
@@ -149,7 +155,8 @@ private:
   }
 
   result<std::optional<resolved_name>> search(const candidate_search& among) const {
-    for (const auto& reading : readings()) {
+    WEIR_TRY(const auto all, readings());
+    for (const auto& reading : all) {
       WEIR_TRY(auto found, among.by_name(reading.name));
       WEIR_TRY(const auto hidden, drop_hiding_files(among, reading.name, found));
       if (keep_allowed(found)) {
@@ -310,24 +317,30 @@ private:
   }
 
   /// The other owners who have a collection of this name that the caller reaches.
-  std::set<std::string> other_collection_owners() const {
+  result<std::set<std::string>> other_collection_owners() const {
     std::set<std::string> owners;
-    const auto all = readings();
+    WEIR_TRY(const auto all, readings());
     const auto add = [&](const stored<collection_name>& row) {
       if (row.value.owner != owner_ && std::ranges::count(all, row.value.name, &name_reading::name) > 0)
         owners.insert(row.value.owner.value);
       return owners.size() < max_shown_candidates;
     };
-    if (c_.who.admin)
-      return state_.each<collection_name>(add) ? owners : std::set<std::string>{};
-    for (const auto& grant : credentials::grants_to(state_, c_.who.owner).value_or({}))
-      if (const auto granted = state_.get<collection>(grant.collection))
+    if (c_.who.admin) {
+      WEIR_CHECK(state_.each<collection_name>(add));
+      return owners;
+    }
+    WEIR_TRY(const auto grants, credentials::grants_to(state_, c_.who.owner));
+    for (const auto& grant : grants) {
+      WEIR_TRY(const auto granted, state_.find<collection>(grant.collection));
+      if (granted)
         add({{granted->value.owner, granted->value.name, {}, grant.collection}, {}});
+    }
     return owners;
   }
 
   error unknown() const {
-    if (const auto owners = other_collection_owners(); !owners.empty())
+    WEIR_TRY(const auto owners, other_collection_owners());
+    if (!owners.empty())
       return fail(errc::not_found,
                   "A collection of this name belongs to " + join_with(owners, ", and another to ") + ". Pass `--owner "
                       + *owners.begin() + "` to select it.",

@@ -29,20 +29,25 @@ std::uint64_t share_of_size(std::uint64_t size, std::uint64_t weight, std::uint6
 status price_share::add(const content& c, std::uint64_t count, std::uint64_t dag_size) {
   WEIR_TRY(const auto places, places_of(state_, c.id));
   for (const auto& place : places.readable())
-    add_place(c, count, dag_size, place);
+    WEIR_CHECK(add_place(c, count, dag_size, place));
   return {};
 }
 
-void price_share::add_place(const content& c, std::uint64_t count, std::uint64_t dag_size, const placement& place) {
+status price_share::add_place(const content& c, std::uint64_t count, std::uint64_t dag_size, const placement& place) {
   auto& added = weights_[{place.piece, c.terms.own ? c.id : content_id{}}];
-  if (is_reused(c, place))
+  WEIR_TRY(const bool reused, is_reused(c, place));
+  if (reused)
     added.reused += dag_size; // the records do not say how much of it
   else
     added.own += weight_of_place(count, dag_size, place);
+  return {};
 }
 
-bool price_share::is_reused(const content& c, const placement& place) const {
-  return place.parts > 1 && is_reused_part(c, place, state_.get<piece>(place.piece).value_or({}).value);
+result<bool> price_share::is_reused(const content& c, const placement& place) const {
+  if (place.parts <= 1)
+    return false;
+  WEIR_TRY(const auto p, state_.find<piece>(place.piece));
+  return is_reused_part(c, place, p ? p->value : piece{});
 }
 
 std::uint64_t price_share::weight_of(const weights& added) const {

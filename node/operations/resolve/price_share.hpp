@@ -21,7 +21,7 @@ public:
   /// Adds `count` contents of the set that has `c`.
   status add(const content& c, std::uint64_t count, std::uint64_t dag_size);
   /// The same for one of their places.
-  void add_place(const content& c, std::uint64_t count, std::uint64_t dag_size, const placement& place);
+  status add_place(const content& c, std::uint64_t count, std::uint64_t dag_size, const placement& place);
 
   /// Sets the fields of `cost`, except those of old versions.
   status write_to(name_summary& summary) const;
@@ -33,7 +33,7 @@ private:
     std::uint64_t own = 0, reused = 0;
   };
 
-  bool is_reused(const content& c, const placement& place) const;
+  result<bool> is_reused(const content& c, const placement& place) const;
   std::uint64_t weight_of(const weights& added) const;
   result<std::uint64_t> total_weight(const cid& piece_id) const;
 

@@ -164,7 +164,8 @@ damaged_files check_key_files(const std::filesystem::path& data, const records::
   using namespace file_check;
   damaged_files found;
   const bool is_member = is_member_folder(data);
-  if (!is_member && state.list<cluster::member>(2).value_or({}).size() > 1)
+  // The check of the records reports those that cannot be read.
+  if (const auto members = state.list<cluster::member>(2); !is_member && members && members->size() > 1)
     note(found, "cluster/member", fail(errc::not_found, "The file is missing."),
          std::string{join_again} + " If no other member is left, run `weir cluster recover-majority`.");
   std::ignore = state.each<wallet_address>([&](const records::stored<wallet_address>& wallet) {

@@ -18,9 +18,11 @@ std::string null_versions_key(const collection_id& collection, const std::string
   return 'u' + std::string{as_text(bytes_view{digest}.first(key_bytes))};
 }
 
-/// Damaged counts are treated like missing ones.
+/// Damaged counts are treated like missing ones: the callers then read the records themselves.
 progress progress_in(const reader& state) {
-  return read_row<progress>(state, progress::key).value_or({{}, false, true});
+  if (auto row = read_row<progress>(state, progress::key))
+    return *std::move(row);
+  return {{}, false, true};
 }
 
 /// Computes the shares of a collection from its records. It keeps only those of groups in memory.

@@ -142,12 +142,17 @@ result<std::map<table_id, std::set<std::string>>> expected_indexes(const reader&
     const auto table = static_cast<table_id>(number);
     if (!is_indexed(table))
       continue;
+    result<bool> is_of_member = false;
     WEIR_CHECK(state.scan_raw(table, {}, [&](std::string_view key, std::string_view row, revision) {
-      if (table != table_id::placements || !is_placement_of_member(state, key).value_or(false))
+      if (table == table_id::placements)
+        is_of_member = is_placement_of_member(state, key);
+      if (is_of_member && !*is_of_member)
         for (auto& [index, entry] : index_of_row(table, key, row))
           expected[index].insert(std::move(entry));
-      return true;
+      return is_of_member.ok();
     }));
+    if (!is_of_member)
+      return is_of_member.error();
   }
   return expected;
 }

@@ -41,6 +41,31 @@ struct job_service : service_fixture {
   }
 };
 
+/// A snapshot whose first read of a single record fails.
+struct once_failing_reader final : records::reader {
+  explicit once_failing_reader(snapshot base) : base{std::move(base)} {}
+
+  revision at() const override { return base->at(); }
+  result<std::optional<records::raw_record>> find_raw(table_id table, std::string_view key) const override {
+    return std::exchange(has_failed, true) ? base->find_raw(table, key) : fail(errc::io);
+  }
+  status scan_raw(table_id table, const records::scan_range& range, const records::raw_visitor& visit) const override {
+    return base->scan_raw(table, range, visit);
+  }
+
+  snapshot base;
+  mutable bool has_failed = false;
+};
+
+TEST_F(job_service, does_not_replace_a_job_that_it_cannot_read) {
+  ASSERT_TRUE(put("often", {.kind = "gc", .every = 60}));
+  auto wanted = all<queue_job>().at(0);
+  wanted.settings.every = 120;
+  const auto changed = put_job(once_failing_reader{records->snapshot()}, wanted, {});
+  ASSERT_FALSE(changed);
+  EXPECT_EQ(changed.error().code, errc::io);
+}
+
 TEST_F(job_service, runs_a_job_on_its_schedule_unless_it_is_paused) {
   ASSERT_TRUE(put("often", {.kind = "gc", .every = 60}));
   elapse(59s);

@@ -44,27 +44,21 @@ member_ids car_staging::usable_members() const {
   return ids.empty() ? avoided : ids;
 }
 
-member_ids car_staging::holders_of(const cid& piece_id) const {
-  member_ids ids;
-  for (const auto& m :
-       cluster::holders_of(*owner_.env().cluster, *owner_.newest(), cluster::piece_object(piece_id)).value_or({}))
-    ids.push_back(m.id);
-  return ids;
-}
-
-member_ids car_staging::servers_for(const cid& piece_id, bool prefers_room) const {
+result<member_ids> car_staging::servers_for(const cid& piece_id, bool prefers_room) const {
   auto members = usable_members();
   if (const auto known = cars_.find(piece_id); known != cars_.end()) {
     const auto& car = known->second;
     if ((car.is_ready || car.attempt != 0) && std::ranges::count(members, car.server) > 0)
-      return {car.server};
+      return member_ids{car.server};
     std::erase_if(members, [&car](const cluster::member_id& id) { return car.failed_servers.contains(id); });
   }
   if (members.empty())
     return members;
   const auto state = owner_.newest();
-  const auto holders = holders_of(piece_id);
-  const auto holds = [&holders](const cluster::member_id& id) { return std::ranges::count(holders, id) > 0; };
+  WEIR_TRY(const auto holders, cluster::holders_of(*owner_.env().cluster, *state, cluster::piece_object(piece_id)));
+  const auto holds = [&holders](const cluster::member_id& id) {
+    return std::ranges::count(holders, id, &cluster::member::id) > 0;
+  };
   // A new CAR is only on the member that has generated it. The others that are allocated are about to copy it anyway.
   const auto object = state->get<cluster::replicated_object>(cluster::piece_object(piece_id));
   const auto gets_copy = [&](const cluster::member_id& id) {
@@ -75,9 +69,12 @@ member_ids car_staging::servers_for(const cid& piece_id, bool prefers_room) cons
   if (prefer_members(members, gets_copy))
     return members;
   std::set<cluster::member_id> readers;
-  for (const auto& source : sources_of_piece(*state, piece_id).value_or({}))
-    for (const auto& m : cluster::members_with_source(*owner_.env().cluster, *state, source.dataset))
+  WEIR_TRY(const auto sources, sources_of_piece(*state, piece_id));
+  for (const auto& source : sources) {
+    WEIR_TRY(const auto with_source, cluster::members_with_source(*owner_.env().cluster, *state, source.dataset));
+    for (const auto& m : with_source)
       readers.insert(m.id);
+  }
   prefer_members(members, [&readers](const cluster::member_id& id) { return readers.contains(id); });
   if (prefers_room)
     prefer_members(members, [this](const cluster::member_id& id) { return has_room(id); });
@@ -120,7 +117,12 @@ result<bool> car_staging::stage(const stage_car& request) {
   if (const auto known = cars_.find(id);
       known != cars_.end() && known->second.is_ready && known->second.server == server)
     return true;
-  const bool takes_room = server.empty() || std::ranges::count(holders_of(id), server) == 0;
+  bool takes_room = true;
+  if (!server.empty()) {
+    WEIR_TRY(const auto holders,
+             cluster::holders_of(*owner_.env().cluster, *owner_.newest(), cluster::piece_object(id)));
+    takes_room = std::ranges::count(holders, server, &cluster::member::id) == 0;
+  }
   if (takes_room && full_disks_.contains(server))
     return full_disks_.at(server);
   if (takes_room ? !has_room(server) : verifying_ == max_verified_at_once)
@@ -164,8 +166,11 @@ void car_staging::end_attempt(cid piece_id, std::uint64_t attempt, const status&
     if (car.first_failure.code == errc::none)
       car.first_failure = outcome.error();
     car.failed_servers.insert(car.server);
-    is_final = car.server.empty()
-               || (servers_for(piece_id, false).empty() && car.failed_servers.contains(owner_.env().cluster->self));
+    is_final = car.server.empty();
+    if (!is_final && car.failed_servers.contains(owner_.env().cluster->self)) {
+      const auto others = servers_for(piece_id, false); // the next admission reports a failed read
+      is_final = others && others->empty();
+    }
   }
   const auto& directory = *owner_.env().directory;
   const bool has_failed = is_final && !outcome;

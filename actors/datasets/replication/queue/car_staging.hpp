@@ -17,7 +17,7 @@ public:
 
   /// Those that have the file or are getting a copy; else those that see its source; else all. With `prefers_room`, it
   /// leaves out members without room if there are others.
-  std::vector<cluster::member_id> servers_for(const cid& piece_id, bool prefers_room) const;
+  result<std::vector<cluster::member_id>> servers_for(const cid& piece_id, bool prefers_room) const;
   /// As `stage_car`, but it queues nothing.
   result<bool> stage(const stage_car& request);
   bool has_room() const;
@@ -44,7 +44,6 @@ private:
   };
 
   std::vector<cluster::member_id> usable_members() const;
-  std::vector<cluster::member_id> holders_of(const cid& piece_id) const;
   bool has_room(const cluster::member_id& member) const;
   void end_attempt(cid piece_id, std::uint64_t attempt, const status& outcome);
 

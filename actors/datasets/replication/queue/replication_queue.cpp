@@ -90,13 +90,14 @@ private:
     queues.remove(key);
     WEIR_TRY(const auto r, state->get<replication>(q.car.replication));
     WEIR_CHECK(load_pool(*state, r.value));
+    WEIR_TRY(auto servers, staging_.servers_for(key.piece, woken_.contains(key)));
     car_admission admission{.wanted = q.selection.wanted,
                             .only = pool_.unknown,
                             .named = pool_.named,
                             .limited = pool_.limited(r.value, q.car.piece_size, current_epoch(), q.max_back_off),
                             .max_deals = pool_.limits.max_deals,
                             .allows_padding = pool_.limits.allow_padding,
-                            .servers = staging_.servers_for(key.piece, woken_.contains(key))};
+                            .servers = std::move(servers)};
     for (const auto& match : pool_.matching)
       admission.only.push_back(match.id);
     if (!q.car.is_upkeep)

@@ -10,6 +10,7 @@
 #include "actors/model/wallet/requests.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/member_copies/piece_copies.hpp"
+#include "actors/support/or_if_absent.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/support/crash_point.hpp"
@@ -23,22 +24,26 @@ constexpr retry_policy delivery_retries{std::chrono::milliseconds{500}, std::chr
 constexpr std::chrono::seconds carrier_timeout{120};
 
 /// The CARs of a private data set are not announced to IPNI.
-void address_parcel(const snapshot& state, proposal_parcel& parcel) {
-  const auto r = state->get<replication>(datasets::replication_of(parcel.record.round));
+status address_parcel(const snapshot& state, proposal_parcel& parcel) {
+  WEIR_TRY(const auto r, state->find<replication>(datasets::replication_of(parcel.record.round)));
   if (!r)
-    return;
-  for (const auto& car : datasets::cars_named(*state, parcel.record.piece).value_or({}))
-    if (const auto set = state->get<dataset>(car.dataset);
-        set && (r->value.dataset.empty() || r->value.dataset == car.dataset))
+    return {};
+  WEIR_TRY(const auto cars, datasets::cars_named(*state, parcel.record.piece));
+  for (const auto& car : cars) {
+    WEIR_TRY(const auto set, state->find<dataset>(car.dataset));
+    if (set && (r->value.dataset.empty() || r->value.dataset == car.dataset))
       parcel.skip_announce = parcel.skip_announce || !set->value.is_public;
+  }
   parcel.offline = r->value.offline;
   if (!parcel.record.transfer_token.empty()) {
     if (const auto base = datasets::piece_base_url(*state, parcel.record); !base.empty())
       parcel.transfer_url = base + "/piece/" + parcel.record.piece.text();
   } else if (auto url = datasets::external_url(r->value, parcel.payload_root, parcel.record.piece); !url.empty()) {
     parcel.transfer_url = std::move(url);
-    parcel.transfer_size = datasets::external_size(*state, r->value, parcel.record).value_or(parcel.transfer_size);
+    WEIR_TRY(parcel.transfer_size,
+             or_if_absent(datasets::external_size(*state, r->value, parcel.record), parcel.transfer_size));
   }
+  return {};
 }
 
 } // namespace
@@ -87,7 +92,7 @@ task<nothing> proposal_sender::deliver(delivery x) {
   co_return nothing{};
 }
 
-/// Returns whether the delivery is over. An error is this node's: it cannot sign or commit.
+/// Returns whether the delivery is over. An error is this node's: it cannot read, sign or commit.
 task<bool> proposal_sender::attempt_delivery(delivery& x) {
   WEIR_AWAIT(const auto outcome, propose(x));
   if (outcome.state == deal_state::intended)
@@ -138,7 +143,8 @@ task<proposal_sender::delivery_outcome> proposal_sender::propose(delivery& x) {
     co_return after_signing_error(x, signature.error());
   crash_point("deal.signed");
 
-  auto sent = owner_.ask(carrier_timeout, parts_.carrier, parcel_of(r, *signature));
+  WEIR_CO_TRY(auto parcel, parcel_of(r, *signature));
+  auto sent = owner_.ask(carrier_timeout, parts_.carrier, std::move(parcel));
   crash_point("deal.sent");
   if (const auto parsed = filecoin::signature_from_bytes(*signature))
     r.proposal = filecoin::signed_proposal_cid({proposal_of(r), *parsed});
@@ -232,11 +238,11 @@ task<proposal_sender::delivery_outcome> proposal_sender::after_silence(delivery&
                                          + " s whether it accepted the proposal. Another provider will be asked.");
 }
 
-proposal_parcel proposal_sender::parcel_of(const deal& x, const bytes& signature) const {
+result<proposal_parcel> proposal_sender::parcel_of(const deal& x, const bytes& signature) const {
   proposal_parcel parcel{
       endpoint_of(x.provider), x, signature, cid_of(x.label), parts_.piece_url(x.piece), x.transfer_token,
       x.transfer_size()};
-  address_parcel(owner_.newest(), parcel);
+  WEIR_CHECK(address_parcel(owner_.newest(), parcel));
   return parcel;
 }
 

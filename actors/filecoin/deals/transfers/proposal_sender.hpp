@@ -30,7 +30,7 @@ private:
   std::optional<delivery_outcome> reason_not_to_send(const delivery& x) const;
   result<delivery_outcome> after_signing_error(const delivery& x, const error& e) const;
   task<delivery_outcome> after_silence(delivery& x) const;
-  proposal_parcel parcel_of(const deal& x, const bytes& signature) const;
+  result<proposal_parcel> parcel_of(const deal& x, const bytes& signature) const;
   provider_endpoint endpoint_of(const address& id) const;
   task<nothing> acquire_slot();
 

@@ -148,7 +148,11 @@ private:
 
   /// A warm piece is uploaded once. Its other providers pull it.
   void note_warm_piece(const records::reader& state, const cid& piece) {
-    const auto deals = deals_of_piece(state, piece).value_or({});
+    const auto read = deals_of_piece(state, piece);
+    report_outcome("reading the deals of a warm piece", to_status(read));
+    if (!read)
+      return;
+    const auto& deals = *read;
     const auto intent =
         std::ranges::find_if(deals, [](const deal& d) { return d.is_warm() && d.state == deal_state::intended; });
     if (intent != deals.end() && warm::pull_sources(deals).empty())

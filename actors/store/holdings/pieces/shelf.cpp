@@ -249,7 +249,8 @@ result<bool> piece_shelf::release_packed(const records::reader& state, std::span
                                          const std::function<bool()>& is_outdated) {
   if (members.empty())
     return true;
-  if (cluster::is_clustered(state).value_or(false)) // the references are this member's replica
+  WEIR_TRY(const bool clustered, cluster::is_clustered(state));
+  if (clustered) // the references are this member's replica
     return false;
   WEIR_TRY(auto found, state.find<content>(members.front()));
   if (!found || !found->value.local || found->value.state < content_state::packed

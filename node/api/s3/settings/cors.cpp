@@ -16,11 +16,12 @@ constexpr const char* cors_document = "cors";
 constexpr const char* cors_vary = "Origin, Access-Control-Request-Headers, Access-Control-Request-Method";
 constexpr std::size_t max_keys_in_preflight = 10'000;
 
-/// The rules of the bucket that has this name for the key. An error allows nothing.
-std::vector<cors_rule> cors_rules_for(const records::reader& state, const s3_key& key, const std::string& bucket) {
+/// The rules of the bucket that has this name for the key. A bucket that the key does not reach has none.
+result<std::vector<cors_rule>> cors_rules_for(const records::reader& state, const s3_key& key,
+                                              const std::string& bucket) {
   const auto who = credentials::caller_with_grant(key, state);
   const auto found = who ? find_collection(*who, state, bucket) : who.error();
-  const auto text = found ? document_of(state, found->id, cors_document).value_or("") : std::string{};
+  WEIR_TRY(const auto text, found ? document_of(state, found->id, cors_document) : std::string{});
   return stored_cors_rules(text);
 }
 
@@ -30,15 +31,20 @@ result<http::headers> preflight_headers(const records::reader& state, const std:
                                         const std::string& bucket, const cors_request& request) {
   if (!access_key.empty()) {
     WEIR_TRY(const auto key, state.find<s3_key>(access_key));
-    return key ? cors_headers(cors_rules_for(state, key->value, bucket), request) : http::headers{};
+    if (!key)
+      return http::headers{};
+    WEIR_TRY(const auto rules, cors_rules_for(state, key->value, bucket));
+    return cors_headers(rules, request);
   }
-  http::headers fields;
+  result<http::headers> fields = http::headers{};
   std::set<owner_id> tried;
   std::size_t keys = 0;
   auto try_owner = [&](const stored<s3_key>& key) {
-    if ((key.value.bucket.empty() || key.value.bucket == bucket) && tried.insert(key.value.owner).second)
-      fields = cors_headers(cors_rules_for(state, key.value, bucket), request);
-    return fields.empty() && ++keys < max_keys_in_preflight;
+    if ((key.value.bucket.empty() || key.value.bucket == bucket) && tried.insert(key.value.owner).second) {
+      const auto rules = cors_rules_for(state, key.value, bucket);
+      fields = rules ? result<http::headers>{cors_headers(*rules, request)} : rules.error();
+    }
+    return fields && fields->empty() && ++keys < max_keys_in_preflight;
   };
   WEIR_CHECK(state.each<s3_key>(try_owner, {}));
   return fields;
@@ -92,12 +98,14 @@ task<nothing> answer_preflight(const s3_call& c) {
   });
 }
 
-void add_cors_headers(const s3_call& c, const records::reader& state, const s3_key& key) {
+status add_cors_headers(const s3_call& c, const records::reader& state, const s3_key& key) {
   const auto origin = c.request().fields.joined("origin");
   if (origin.empty() || c.bucket.empty())
-    return;
-  c.response_fields = cors_headers(cors_rules_for(state, key, c.bucket), {origin, c.request().verb_name});
+    return {};
+  WEIR_TRY(const auto rules, cors_rules_for(state, key, c.bucket));
+  c.response_fields = cors_headers(rules, {origin, c.request().verb_name});
   c.response_fields.add("Vary", cors_vary);
+  return {};
 }
 
 } // namespace weir::api::s3
