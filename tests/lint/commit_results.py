@@ -6,9 +6,8 @@ void, std::ignore, and a callback whose parameter has no name, whether it is wri
 """
 import re
 
-from common import finish, relative, tracked
+from common import cpp_code, finish, relative, tracked
 
-NOT_CODE = re.compile(r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])\'', re.S)
 COMMIT = re.compile(r"\bcommit(?:_for|_steps)?(?:<[^<>()]*>)?\((?!\))")
 DISCARD = re.compile(r"(\(void\)|static_cast<void>\(|std::ignore\s*[=,])\s*([\w:]+(\(\))?\s*(\.|->))*$")
 IGNORES = r"\[[^\]]*\]\s*\(\s*(\[\[maybe_unused\]\][^()]*|(const )?(status|auto|result<[^()]*>) ?&*\s*)\)"
@@ -47,7 +46,7 @@ def discards(code: str, call: re.Match[str]) -> bool:
 complaints = []
 for path in tracked(".hpp", ".cpp"):
     if relative(path).startswith(("actors/", "node/")):
-        source = NOT_CODE.sub(lambda found: "\n" * found[0].count("\n"), path.read_text())
+        source = cpp_code(path)
         lines = [source.count("\n", 0, call.start()) + 1 for call in COMMIT.finditer(source) if discards(source, call)]
         complaints += [f"{relative(path)}:{line} discards the result of a commit: handle or report it" for line in lines]
 finish("commit_results", complaints)

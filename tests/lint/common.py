@@ -1,10 +1,12 @@
 """What the rules share: the files of the project and how a rule reports."""
 import pathlib
+import re
 import subprocess
 import sys
 
 ROOT = pathlib.Path(__file__).resolve().parent.parent.parent
 RELEASED = "a8d178b"  # files of this commit are exempt from clang-tidy, ruff and shellcheck
+NOT_CODE = re.compile(r'//[^\n]*|/\*.*?\*/|"(?:\\.|[^"\\\n])*"|\'(?:\\.|[^\'\\\n])\'', re.S)
 
 
 def tracked(*suffixes):
@@ -16,6 +18,11 @@ def tracked(*suffixes):
         path = ROOT / line
         if path.suffix in suffixes and path.is_file():
             yield path
+
+
+def cpp_code(path):
+    """The text of a C++ file without its comments and literals. The lines keep their numbers."""
+    return NOT_CODE.sub(lambda found: "\n" * found[0].count("\n"), path.read_text())
 
 
 def git(*arguments):
