@@ -4,6 +4,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
+#include "actors/model/deals/blocked_upkeep.hpp"
 #include "actors/model/deals/needs.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
@@ -29,20 +30,9 @@ namespace disk_surveys {
 
 /// No bucket closes early below this size, whatever the providers take.
 constexpr std::uint64_t min_early_bucket = 1 << 20;
-/// A piece that has lacked copies for this long, and finds no provider, is not expected to get them soon. One that has
-/// only waited for its turn is.
-constexpr epoch_delta max_failing_time = 3 * epochs_per_day;
 
 std::uint64_t size_to_pack(std::uint64_t size, std::uint64_t count) {
   return size + count * disk_account::file_overhead;
-}
-
-bool is_blocked(const piece& p, epoch now) {
-  constexpr std::array codes{errc::insufficient_funds, errc::over_budget, errc::needs_approval, errc::price_too_high,
-                             errc::precondition,       errc::no_network,  errc::too_large,      errc::forbidden};
-  return p.awaits_approval || std::ranges::count(codes, p.problem.code) > 0
-         || (p.problem.code == errc::no_providers && p.failing_since != no_epoch
-             && now - p.failing_since > max_failing_time);
 }
 
 bool is_renewed_by_replication(const records::reader& state, const deal& x) {
@@ -92,9 +82,8 @@ private:
     if (is_needed && !found_.outlook.offloads)
       return {};
     WEIR_TRY(const auto deals, deals_of_piece(state_, p.cid));
-    const bool ends_unpaid = repair::count_copies(deals, now_).ends_unpaid();
     if (is_needed)
-      return ends_unpaid ? status{} : add_local_file(p, size);
+      return repair::count_copies(deals, now_).ends_unpaid() ? status{} : add_local_file(p, size);
     WEIR_TRY(const bool lacks_deals, wants_deals(state_, p, policy_.deals, now_));
     const bool is_upkeep = !datasets::has_car_source(state_, p.cid);
     WEIR_TRY(const bool is_downloaded, datasets::is_downloaded_car(state_, p.cid));
@@ -104,7 +93,8 @@ private:
       const bool is_recent = now_ - x.created_at < 2 * policy_.deals.start_delay;
       return awaits_bytes(x) || (is_good(x.state) && is_recent && x.checked_at == no_epoch);
     };
-    if (ends_unpaid || (lacks_deals && is_blocked(p, now_)))
+    WEIR_TRY(const bool is_blocked, is_upkeep_blocked(state_, p, deals, lacks_deals, now_));
+    if (is_blocked)
       found_.outlook.blocked += is_upkeep ? size : 0;
     else if (lacks_deals || std::ranges::any_of(deals, is_under_way))
       (is_upkeep ? found_.outlook.fetched : found_.outlook.leaving) += size;
@@ -134,7 +124,7 @@ private:
     const auto raise = [&c](std::uint64_t& size) { size = std::max(size, c.dag_size); };
     if (c.state == content_state::active)
       raise(held.safe_versions[at.root]);
-    if (c.state == content_state::active || !is_blocked(own.value, now_))
+    if (c.state == content_state::active || !has_blocking_problem(own.value, now_))
       raise(held.all_versions[at.root]);
     return {};
   }
@@ -229,7 +219,7 @@ private:
       WEIR_TRY(const bool stays, is_needed_locally(state_, p.cid, std::not_fn(awaits_first_copies)));
       is_safe = !stays;
     }
-    if (!can_leave || (!is_safe && is_blocked(p, now_)))
+    if (!can_leave || (!is_safe && has_blocking_problem(p, now_)))
       return {};
     found_.outlook.offloadable += size;
     if (std::error_code code; is_safe || can_leave_early(p))

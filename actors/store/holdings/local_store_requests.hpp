@@ -13,9 +13,18 @@ inline constexpr service_id local_store{"local_store"};
 struct deal_urgency {
   std::int64_t deadline = INT64_MAX; ///< of a renewal: the epoch at which the piece's last deal ends
   std::uint32_t copies = 0;          ///< that providers still have
+  bool is_paid = false;              ///< its deals exist, or the budgets and the funds have just allowed them
 
   friend auto operator<=>(const deal_urgency&, const deal_urgency&) = default;
 };
+
+/// The `value` of the errc::disk_full with which a fetch is refused that would get room with `is_paid`.
+inline constexpr const char* paid_room_value = "paid-upkeep-room";
+
+inline error no_room_unless_paid() {
+  return fail(errc::disk_full, "The rest of the disk is kept for repairs and renewals that can be paid.",
+              paid_room_value);
+}
 
 /// Ends when the piece's file is on this node and intact. It comes from a member or a provider if it must, and waits
 /// for room on the disk (fetch_queue.hpp). errc::unreachable if none could give it.

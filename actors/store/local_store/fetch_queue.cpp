@@ -1,5 +1,6 @@
 #include "actors/store/local_store/fetch_queue.hpp"
 
+#include "actors/model/deals/blocked_upkeep.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
@@ -27,11 +28,10 @@ void each_download(const piece_shelf& shelf,
   }
 }
 
-/// Blocked pieces keep their files, and must neither stop all other pieces nor fill the disk.
-bool is_within_share(std::uint64_t size, std::uint64_t advancing, std::uint64_t blocked, std::uint64_t room,
-                     std::uint64_t reserve) {
-  return advancing + blocked + size <= upkeep_share(room, reserve)
-         || (advancing == 0 && (blocked == 0 || blocked + size <= room / 4 * 3));
+/// Whether a piece may stay on the disk for good, beside the `taken` bytes of the other fetched pieces. Together they
+/// leave `for_paid` free, and a quarter of the room unless there is only this one.
+bool fits_if_unpaid(std::uint64_t size, std::uint64_t taken, std::uint64_t room, std::uint64_t for_paid) {
+  return taken + size + std::max(for_paid, room / 4) <= room || (taken == 0 && for_paid == 0);
 }
 
 } // namespace
@@ -93,11 +93,18 @@ task<nothing> fetch_queue::grant_while_due() {
     }
     outcomes ended;
     if (has_upkeep && downloads < max_upkeep_downloads) {
-      WEIR_AWAIT_RESULT(const auto outlook, parts_.owner.run_blocking(pool_lane::read, [shelf = parts_.shelf] {
-        return result<disk_outlook>{shelf->ledger().disk().read_outlook()};
-      }));
-      if (outlook)
-        grant_upkeep(*outlook, fetching, ended);
+      auto survey = [shelf = parts_.shelf, d = parts_.env(), fetching]() -> result<upkeep_survey> {
+        auto& account = shelf->ledger().disk();
+        const auto outlook = account.read_outlook();
+        const auto room = account.available() + fetching + outlook.returning() + outlook.blocked;
+        // One room may be that of the piece which asks.
+        WEIR_TRY(auto payable, read_payable_fetches(*d.look(), room + with_fetch_margin(room), d.clock->now()));
+        return upkeep_survey{outlook, std::move(payable)};
+      };
+      WEIR_AWAIT_RESULT(const auto found, parts_.owner.run_blocking(pool_lane::read, std::move(survey)));
+      parts_.owner.report_outcome("room for fetches", to_status(found));
+      if (found)
+        grant_upkeep(*found, fetching, ended);
     }
     grant_others(ended);
     for (const auto& [waiter, outcome] : ended)
@@ -107,7 +114,8 @@ task<nothing> fetch_queue::grant_while_due() {
   co_return nothing{};
 }
 
-void fetch_queue::grant_upkeep(const disk_outlook& outlook, std::uint64_t fetching, outcomes& ended) {
+void fetch_queue::grant_upkeep(const upkeep_survey& found, std::uint64_t fetching, outcomes& ended) {
+  const auto& [outlook, payable] = found;
   std::vector<wanted_piece*> line;
   std::size_t downloads = 0;
   for (auto& [id, entry] : wanted_) {
@@ -120,17 +128,21 @@ void fetch_queue::grant_upkeep(const disk_outlook& outlook, std::uint64_t fetchi
   auto room = disk().available() + fetching + outlook.returning() + outlook.blocked;
   const auto kept = std::min(room, disk().forecast().reserve);
   room -= std::min(room - kept, disk().packing_room());
+  const auto share = upkeep_share(room, kept);
+  std::uint64_t all_payable = 0;
+  for (const auto& [id, size] : payable)
+    all_payable += size;
   for (auto* next : line) {
     const auto size = room_to_fetch(next->what);
-    if (downloads == max_upkeep_downloads)
+    if (downloads == max_upkeep_downloads || (advancing != 0 && advancing + size > share))
       break;
+    const auto own = payable.find(next->what.cid);
+    const auto for_others = std::min(share, all_payable - (own == payable.end() ? 0 : own->second));
     status reserved;
-    if (is_within_share(size, advancing, outlook.blocked, room, kept))
+    if (next->for_deals->is_paid || fits_if_unpaid(size, advancing + outlook.blocked, room, for_others))
       reserved = reserve(*next, disk_use::repair);
-    else if (advancing == 0)
-      reserved = fail(errc::disk_full, "The disk is full of pieces that were fetched for deals which are blocked.");
-    else
-      break;
+    else if (!next->otherwise || !reserve(*next, *next->otherwise))
+      reserved = no_room_unless_paid();
     if (!reserved && is_disk_wait(reserved.error())) {
       if (advancing != 0)
         break;
@@ -141,6 +153,8 @@ void fetch_queue::grant_upkeep(const disk_outlook& outlook, std::uint64_t fetchi
     advancing += reserved ? size : 0;
     ended.emplace_back(*std::exchange(next->waiter, std::nullopt), to_result(reserved));
   }
+  for (auto* next : line) // the money can be gone when its turn comes
+    next->for_deals->is_paid = false;
 }
 
 void fetch_queue::grant_others(outcomes& ended) {

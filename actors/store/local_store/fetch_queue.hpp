@@ -3,6 +3,7 @@
 //
 // Pieces for repairs and renewals wait in the order of their deadlines. They take at most half of the room, but at
 // least the reserve, and their files count until the new copies are checked. Other restores do not wait behind them.
+// A piece whose deals may be blocked would keep its file, so it leaves that room to those that can be paid.
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 #include "actors/store/local_store/store_parts.hpp"
@@ -37,11 +38,15 @@ private:
     std::shared_ptr<disk_room> room{};
     bool is_upkeep = false; ///< `room` counts towards the share of repairs and renewals
   };
+  struct upkeep_survey {
+    disk_outlook outlook;
+    std::map<cid, std::uint64_t> payable; ///< see `read_payable_fetches`
+  };
   using outcomes = std::vector<std::pair<task_promise<nothing>, result<nothing>>>;
 
   disk_account& disk() const { return parts_.shelf->ledger().disk(); }
   task<nothing> grant_while_due();
-  void grant_upkeep(const disk_outlook& outlook, std::uint64_t fetching, outcomes& ended);
+  void grant_upkeep(const upkeep_survey& found, std::uint64_t fetching, outcomes& ended);
   void grant_others(outcomes& ended);
   status reserve(wanted_piece& next, disk_use use);
   bool remove_downloads(const std::function<bool(const cid&)>& keeps) const;

@@ -1,4 +1,5 @@
 // Repairs, renewals and offloading on a node whose disk holds only a few of its pieces.
+#include "actors/model/budgets/user_budgets.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 #include "tests/actors/support/service_requests.hpp"
@@ -97,6 +98,51 @@ TEST_F(small_disk, repairs_go_one_at_a_time_if_only_one_piece_fits) {
     run_round();
   EXPECT_EQ(served_pieces(epoch{0}, lost), 4U);
   EXPECT_EQ(max_files, 1U);
+}
+
+/// The owner `local` has no budget for the renewals of six pieces. Those of `bob` are due later.
+struct small_disk_with_unpaid_data : small_disk {
+  void renew_paid_pieces(std::size_t count, std::uint64_t room) {
+    store_and_offload(6);
+    const auto first_end = all<deal>().at(0).end;
+    pass(5 * epochs_per_day);
+    for (std::size_t i = 0; i < count; ++i) {
+      const auto c = upload("paid", random_bytes(240'000), {}, 2, owner_id{"bob"});
+      ASSERT_TRUE(close_global());
+      settle();
+      ASSERT_TRUE(ask<content>(domain_tree.content, offload_content{c.owner, c.id}));
+    }
+    transaction_builder t;
+    ASSERT_TRUE(budgets::set_user_budget(*records->snapshot(), {owner_id{"local"}, {}, 1000}, chain->head, t));
+    ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, t.take()));
+    live(2);
+    capacity = room;
+    live(1);
+    pass(first_end - std::max(options.deals.renew_before, disk().renewal_lead()) + 20 - chain->head);
+    const auto begun = chain->head;
+    for (int day = 0; day < 10; ++day) {
+      run_round();
+      pass(epochs_per_day);
+    }
+    EXPECT_EQ(served_pieces(begun), count);
+    for (const auto& [c, data] : archive)
+      EXPECT_EQ(get<piece>(get<placement>({c.id, 0}).piece).problem.code, errc::over_budget);
+  }
+};
+
+TEST_F(small_disk_with_unpaid_data, paid_renewals_go_on_and_unpaid_pieces_come_back_into_the_rest) {
+  renew_paid_pieces(3, 6 * piece_size);
+  EXPECT_GT(files(), 0U);
+}
+
+TEST_F(small_disk_with_unpaid_data, the_only_room_is_kept_for_a_paid_renewal) {
+  renew_paid_pieces(1, piece_size * 3 / 2);
+  EXPECT_EQ(files(), 0U);
+}
+
+TEST_F(small_disk_with_unpaid_data, the_only_room_is_used_if_nothing_can_be_paid) {
+  renew_paid_pieces(0, piece_size * 3 / 2);
+  EXPECT_EQ(files(), 1U);
 }
 
 TEST_F(small_disk, providers_that_seal_quickly_raise_no_alarm_for_a_long_start_delay) {

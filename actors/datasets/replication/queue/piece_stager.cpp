@@ -13,7 +13,9 @@ namespace weir {
 
 namespace piece_staging {
 
-constexpr const char *stage_method = "delivery.stage", *progress_method = "delivery.progress";
+/// The method says whether the deals are paid.
+constexpr const char *stage_method = "delivery.stage", *paid_stage_method = "delivery.stagePaid";
+constexpr const char* progress_method = "delivery.progress";
 /// The work goes on after a timeout, and the next call joins it.
 constexpr std::chrono::minutes stage_call_timeout{30};
 
@@ -69,7 +71,7 @@ cluster::peer_handler::behavior_type delivery_server(cluster::peer_handler::poin
   prepare(self);
   self->monitor(owner);
   self->set_down_handler([self](const caf::down_msg&) { self->quit(); });
-  for (const auto* method : {stage_method, progress_method})
+  for (const auto* method : {stage_method, paid_stage_method, progress_method})
     self->send(d.cluster->peers,
                cluster::register_method{method, cluster::call_policy::members, cluster::peer_handler{self}});
   return {
@@ -80,7 +82,8 @@ cluster::peer_handler::behavior_type delivery_server(cluster::peer_handler::poin
         if (!wanted)
           return to_caf(wanted.error());
         auto answer = self->make_response_promise<cluster::peer_reply>();
-        const stage_piece request{wanted->piece, deal_urgency{wanted->deadline, wanted->copies}, true};
+        const deal_urgency urgency{wanted->deadline, wanted->copies, call.method == paid_stage_method};
+        const stage_piece request{wanted->piece, urgency, true};
         directory->ask(self, stage_piece::service, {}, request).then([answer](const result<nothing>& done) mutable {
           done ? answer.deliver(cluster::peer_reply{}) : answer.deliver(to_caf(done.error()));
         });
@@ -157,7 +160,7 @@ task<nothing> stage_on_member(const service& sender, const cluster::member_id& m
   if (member.empty() || member == cluster->self)
     return sender.ask(request);
   const auto urgency = request.for_deals.value_or(deal_urgency{});
-  const cluster::peer_call call{member, staging::stage_method,
+  const cluster::peer_call call{member, urgency.is_paid ? staging::paid_stage_method : staging::stage_method,
                                 records::encode(staging::stage_call{request.piece, urgency.deadline, urgency.copies}),
                                 staging::stage_call_timeout};
   return sender.ask(2 * call.timeout, cluster->peers, call).map([](const cluster::peer_reply&) { return nothing{}; });

@@ -55,7 +55,8 @@ private:
   transfer_turns turns_{*this, policy_, scheduler_};
   plan_funding funding_{*this, scheduler_, budgets_};
   car_admitter admitter_{*this, policy_, parts_.pieces.approve_padding, scheduler_, providers_, budgets_, turns_};
-  piece_preparer preparer_{*this, policy_, parts_.shelf, scheduler_, admitter_, reshaper_};
+  paid_restores paid_{*this, scheduler_};
+  piece_preparer preparer_{*this, policy_, parts_.shelf, scheduler_, admitter_, reshaper_, paid_};
   intent_committer committer_{*this, scheduler_, providers_, budgets_};
   market_planner market_{*this,      policy_,  parts_, scheduler_, reshaper_,
                          providers_, budgets_, turns_, funding_,   committer_};
@@ -152,6 +153,7 @@ void deal_maker::on_tick(epoch head) {
   for (const auto& resume : std::exchange(awaiting_head_, {}))
     resume(nothing{});
   scheduler_.mark_due(head);
+  paid_.on_tick(head);
 }
 
 task<nothing> deal_maker::on_plan_piece(const request_context&, const plan_piece& q) {
@@ -198,6 +200,11 @@ task<nothing> deal_maker::reconcile(const std::string& item) {
   else if (!is_retry_open)
     report_outcome(item, {});
 
+  const bool is_under_way = is_in_line || p.stays_queued || preparer_.is_restoring(p.key.piece);
+  if (outcome && outcome->what == plan_outcome::kind::payable)
+    paid_.confirm(p.key);
+  else if (p.payment > payment_check::queued && !is_under_way)
+    paid_.end_turn(p.key);
   if (!is_in_line && !p.stays_queued)
     turns_.leave_queue(p.key);
   if (!is_in_line)
@@ -209,13 +216,17 @@ task<nothing> deal_maker::reconcile(const std::string& item) {
 task<plan_outcome> deal_maker::make_plan(target_plan& p) {
   scheduler_.unblock(p.key);
   providers_.cancel_trial_wait(p.key);
-  if (const auto exists = load_plan(p); !exists || !*exists) {
+  const auto exists = load_plan(p);
+  p.payment = paid_.stage_of(p);
+  if (!exists || !*exists) {
     scheduler_.cancel_retry(p.key);
     scheduler_.remove_waiting_replica(p.key);
     budgets_.clear_obstacle(p.key);
     WEIR_CO_CHECK(exists);
     co_return plan_outcome::done();
   }
+  if (p.payment == payment_check::queued)
+    co_return plan_outcome::done();
   WEIR_AWAIT_CHECK(admitter_.apply_replication(p, true));
   for (const auto& x : p.present) {
     scheduler_.schedule_renewal(x);

@@ -35,6 +35,8 @@ task<plan_outcome> market_planner::plan(target_plan& p) {
   }
   WEIR_AWAIT_CHECK(providers_.select_for(p));
   add_rejection_messages(p.answer, deals_for(p.key.own, p.present));
+  if (p.is_dry_run && p.plan.lasting == 0 && too_large_for_all(p.answer)) // it is repacked once it is here
+    co_return plan_outcome::payable();
   WEIR_AWAIT(const bool is_replaced, reshaper_.repack_for_providers(p));
   if (is_replaced) {
     scheduler_.cancel_retry(p.key);
@@ -53,7 +55,8 @@ task<plan_outcome> market_planner::plan(target_plan& p) {
     WEIR_AWAIT(auto outcome, committer_.commit_plan(p, shortage));
     co_return outcome;
   }
-  const bool has_other_url = !p.server.empty() || (p.replicated && !p.replicated->value.own_url.empty());
+  const bool has_other_url =
+      !p.server.empty() || (p.replicated && (p.is_dry_run || !p.replicated->value.own_url.empty()));
   if (p.is_hosted_here() && !has_other_url && parts_.piece_url(p.what.cid).empty())
     co_return plan_outcome::wait(datasets::no_public_url());
   if (p.what.awaits_approval || p.lacks_approval) {
@@ -67,10 +70,12 @@ task<plan_outcome> market_planner::plan(target_plan& p) {
   WEIR_AWAIT(const auto uncovered, keep_to_budgets(p));
   if (uncovered)
     co_return *uncovered;
-  WEIR_AWAIT(const bool is_partial, p.is_hosted_here() ? keep_to_link(p) : task<bool>{false});
+  WEIR_AWAIT(const bool is_partial, p.is_hosted_here() && !p.is_dry_run ? keep_to_link(p) : task<bool>{false});
   if (p.intents.empty())
     co_return plan_outcome::wait(transfer_turns::wait_reason());
   WEIR_AWAIT_CHECK(funding_.keep_to_funds(p));
+  if (p.is_dry_run)
+    co_return plan_outcome::payable();
   providers_.warn_of_missing_retrieval(p);
   auto shortage = is_partial ? fail(errc::none) : p.over_budget; // the end of the delivery brings the next plan
   if (!is_partial && shortage.code == errc::none && p.answer.deferred == 0 && p.answer.chosen.size() < p.plan.wanted)

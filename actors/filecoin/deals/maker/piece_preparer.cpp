@@ -22,6 +22,14 @@ task<early_outcome> piece_preparer::prepare(target_plan& p) {
       p.plan = plan_deals(p.what, deals_for({}, p.present), own_policy, service_.current_epoch());
   }
   const bool is_ready = p.what.local && shelf_->has_whole(p.what) && shelf_->known_good(id) == true;
+  const auto needs_file = [this](const deal& x) { return needs_local_file(x); };
+  const bool has_waiting_deal = std::ranges::any_of(p.present, needs_file);
+  if (p.payment == payment_check::due && has_waiting_deal)
+    co_return early_outcome{plan_outcome::payable()};
+  if (p.payment == payment_check::due && !is_ready && p.plan.wanted > 0 && !can_be_pulled(p)) {
+    p.is_dry_run = p.split_tried = true; // a split needs the file
+    co_return early_outcome{};
+  }
   if (p.replicated) {
     WEIR_AWAIT(auto outcome, admitter_.prepare_replica(p, is_ready));
     if (outcome || !p.is_hosted_here() || !p.server.empty())
@@ -35,10 +43,10 @@ task<early_outcome> piece_preparer::prepare(target_plan& p) {
     WEIR_AWAIT(auto outcome, admitter_.stage_replica(p));
     co_return outcome;
   }
-  const auto needs_file = [this](const deal& x) { return needs_local_file(x); };
-  if (!is_ready && (p.plan.wanted > 0 || fetches_back || std::ranges::any_of(p.present, needs_file))) {
+  if (!is_ready && (p.plan.wanted > 0 || fetches_back || has_waiting_deal)) {
     begin_restore(p);
-    co_return early_outcome{plan_outcome::done()};
+    co_return early_outcome{p.payment == payment_check::due ? plan_outcome::wait(no_room_unless_paid())
+                                                            : plan_outcome::done()};
   }
   if (p.plan.wanted == 0)
     co_return early_outcome{};
@@ -96,7 +104,7 @@ void piece_preparer::review_failed_download(const deal& x) {
 }
 
 void piece_preparer::begin_restore(const target_plan& p) {
-  if (restoring_.insert(p.key.piece).second)
+  if (p.payment != payment_check::due && restoring_.insert(p.key.piece).second)
     service_.run_detached(p.key.piece.text(), restore(p.key, p.urgency()));
 }
 
@@ -109,6 +117,10 @@ task<nothing> piece_preparer::restore(promise_key key, deal_urgency urgency) {
 }
 
 void piece_preparer::end_restore(const promise_key& key, const status& outcome) {
+  if (!outcome && outcome.error().value == paid_room_value)
+    return paid_.add(key);
+  if (!outcome)
+    paid_.end_turn(key);
   if (outcome || outcome.error().code == errc::timeout) { // after a timeout it still waits for its turn
     unrestorable_since_.erase(key.piece);
     return scheduler_.mark_piece(key.piece);

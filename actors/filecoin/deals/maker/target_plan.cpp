@@ -23,7 +23,7 @@ token_amount target_plan::price() const {
 }
 
 deal_urgency target_plan::urgency() const {
-  deal_urgency rank{.copies = plan.lasting};
+  deal_urgency rank{.copies = plan.lasting, .is_paid = payment == payment_check::passed};
   if (!plan.renew.empty() && plan.lasting == 0)
     rank.deadline = std::ranges::max(plan.renew, {}, &deal::end).end.value;
   return rank;

@@ -12,6 +12,9 @@ namespace weir {
 
 using budgets::promise_key;
 
+/// How far a target is that must show its deals to be payable before its piece is fetched: see paid_restores.hpp.
+enum class payment_check : std::uint8_t { none, queued, due, passed };
+
 /// What one pass has found out and decided so far.
 struct target_plan {
   promise_key key;
@@ -33,6 +36,8 @@ struct target_plan {
   cluster::member_id server{}; ///< the member that serves it, if that is chosen among several
   bool is_staging = false;     ///< its file is being put on that member
   bool lacks_approval = false;
+  payment_check payment = payment_check::none;
+  bool is_dry_run = false; ///< the piece is not here, and the pass only finds out whether its deals can be paid
   std::vector<warm::set_record> new_sets{};
 
   /// Whether providers download the piece from this node or its cluster.
@@ -51,6 +56,7 @@ struct plan_outcome {
     done,      ///< whatever must follow is arranged
     in_line,   ///< another plan of its payer comes first, and marks this target when it ends
     satisfied, ///< no deal is missing
+    payable,   ///< the budgets and the funds allow the deals of a dry run
     waiting,   ///< it shows `why`, and is made again at `retry_at` or after news
   };
   kind what = kind::done;
@@ -60,6 +66,7 @@ struct plan_outcome {
   static plan_outcome done() { return {}; }
   static plan_outcome in_line() { return {kind::in_line}; }
   static plan_outcome satisfied() { return {kind::satisfied}; }
+  static plan_outcome payable() { return {kind::payable}; }
   static plan_outcome wait(error why, epoch retry_at = no_epoch) { return {kind::waiting, std::move(why), retry_at}; }
 };
 

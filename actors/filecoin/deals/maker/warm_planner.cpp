@@ -16,6 +16,8 @@ task<plan_outcome> warm_planner::plan(target_plan& p) {
   if (shrunk)
     co_return *shrunk;
   WEIR_AWAIT(auto made, request_copies(p));
+  if (p.is_dry_run && !(made.intents.empty() && made.over_budget.empty())) // the owners who can pay are split off
+    co_return plan_outcome::payable();
   if (!made.over_budget.empty()) {
     WEIR_AWAIT(const bool has_moved, reshaper_.split_by_owners(p, made.over_budget));
     if (has_moved)
