@@ -5,7 +5,9 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/providers/provider_choices.hpp"
 #include "storage/filecoin/address_text.hpp"
+#include "storage/filecoin/provider_filter.hpp"
 #include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
@@ -27,6 +29,22 @@ token_amount average_price(const std::vector<deal>& deals, bool is_warm) {
       ++count;
     }
   return sum.divided_by(std::max<std::uint64_t>(count, 1));
+}
+
+/// The price of one epoch at the dearest of the first providers that a selection would take.
+result<token_amount> highest_epoch_price(const records::reader& state, const selection_request& wanted,
+                                         const selection_limits& limits, epoch now) {
+  std::vector<provider> known;
+  WEIR_CHECK(state.each<provider>([&known](const stored<provider>& p) { known.push_back(p.value); }));
+  token_amount ask;
+  for (const auto& p : accounts::choose_unsuspended(state, wanted, known, limits, now).chosen)
+    ask = std::max(ask, wanted.verified ? p.verified_price : p.price);
+  return price_per_epoch(ask, wanted.padded_size);
+}
+
+/// Asks for one provider more than the copies, because one of them may refuse.
+selection_request fallback_request(const piece& p, std::uint32_t copies, const deal_terms& terms) {
+  return {p.cid, p.padded_size, copies + 1, {}, terms.verified, terms, {}, {}, {.is_upkeep = true}};
 }
 
 } // namespace
@@ -85,22 +103,64 @@ upkeep_reserve::need upkeep_reserve::need_of(const Kept& kept, const std::vector
   return n;
 }
 
+template <class Kept>
+status upkeep_reserve::allow_for_refusal(const records::reader& state, const Kept& kept,
+                                         const selection_request& wanted, std::vector<deal> deals,
+                                         const deal_policy& policy, epoch now, need& n) {
+  const auto is_settled = [](const deal& d) { return !is_good(d.state) || d.state >= deal_state::published; };
+  const auto rest = std::ranges::partition(deals, is_settled);
+  std::vector<deal> unpublished{rest.begin(), rest.end()};
+  deals.erase(rest.begin(), rest.end());
+  if (n.due == 0 && unpublished.empty())
+    return {};
+  const auto open = upkeep_deals(plan_deals(kept, deals, policy, now), deals);
+  unpublished.resize(std::min<std::size_t>(unpublished.size(), open)); // the others are further copies
+  std::ranges::transform(unpublished, std::back_inserter(unpublished_), &deal::uuid);
+  if (open == 0 || n.is_warm) // all warm providers have one price
+    return {};
+  const offer_key key{wanted.padded_size, wanted.wanted, wanted.verified, wanted.terms.only, wanted.terms.max_price};
+  if (!fallback_prices_.contains(key)) {
+    WEIR_TRY(const auto price, highest_epoch_price(state, wanted, limits_, now));
+    fallback_prices_[key] = price;
+  }
+  n.price = std::max(n.price, fallback_prices_[key] * token_amount{static_cast<std::uint64_t>(policy.duration)});
+  for (const auto& d : unpublished)
+    n.margin = n.margin + n.price - std::min(n.price, funds_of(d));
+  return {};
+}
+
+/// A refusal returns the deal's price to the budgets and the escrow before its event arrives.
+result<bool> upkeep_reserve::has_refused_deal(const records::reader& state) const {
+  for (const auto& id : unpublished_) {
+    WEIR_TRY(const auto d, state.find<deal>(id));
+    if (!d || !is_good(d->value.state))
+      return true;
+  }
+  return false;
+}
+
 status upkeep_reserve::add_needs(const records::reader& state, const piece& p, const deal_policy& policy, epoch now) {
   WEIR_TRY(const auto all, deals_of_piece(state, p.cid));
   const auto add = [&](const content_id& own, need n) {
     if (n.payer.empty())
       n.payer = default_payer_;
-    if (n.due > 0 || !n.later.empty())
+    if (n.due > 0 || !n.later.empty() || !n.margin.zero())
       needs_[{p.cid, own}] = std::move(n);
   };
-  add({}, need_of(p, deals_for({}, all), p.providers.is_warm(), policy, now));
+  const auto shared = deals_for({}, all);
+  auto of_piece = need_of(p, shared, p.providers.is_warm(), policy, now);
+  WEIR_CHECK(allow_for_refusal(state, p, fallback_request(p, p.copies, terms_for(p.providers)), shared, policy, now,
+                               of_piece));
+  add({}, std::move(of_piece));
   WEIR_TRY(auto contents, contents_on_own_terms(state, p));
   for (auto& c : contents) {
     const auto deals = deals_for(c.id, all);
     // The terms of an FFS content are closed between its jobs. A job opens them for each renewal.
     if (c.terms.renew_before != 0 && datasets::replication_of(c.terms.round).empty())
       c.terms.open = c.terms.open || std::ranges::any_of(deals, [](const deal& d) { return is_good(d.state); });
-    auto n = need_of(c, deals, c.terms.warm, policy_for(c.terms, policy), now);
+    const auto own_policy = policy_for(c.terms, policy);
+    auto n = need_of(c, deals, c.terms.warm, own_policy, now);
+    WEIR_CHECK(allow_for_refusal(state, c, fallback_request(p, c.copies, c.terms), deals, own_policy, now, n));
     n.owner = c.owner;
     n.payer = c.terms.client;
     n.round = c.terms.round;
@@ -112,6 +172,8 @@ status upkeep_reserve::add_needs(const records::reader& state, const piece& p, c
 status upkeep_reserve::read_needs(const records::reader& state, const deal_policy& policy, epoch now) {
   read_at_ = no_epoch;
   needs_.clear();
+  fallback_prices_.clear();
+  unpublished_.clear();
   sums_.clear();
   std::erase_if(shares_, [now](const auto& known) { return now - known.second.read_at >= shares_lifetime; });
   WEIR_CHECK(state.each<wallet_address>([this](const stored<wallet_address>& w) {
@@ -162,20 +224,23 @@ std::vector<std::uint32_t> upkeep_reserve::copies_in(const budget_scope& scope, 
 result<token_amount> upkeep_reserve::amount_in(const records::reader& state, const budget_scope& scope,
                                                const promise_key& key, const need& n) {
   const auto copies = copies_in(scope, key, n);
-  if (scope.limits == budget_scope::kind::live_deals || copies.empty())
+  const bool has_margin = scope.limits != budget_scope::kind::rent && !n.margin.zero();
+  if (scope.limits == budget_scope::kind::live_deals || (copies.empty() && !has_margin))
     return token_amount{copies.size()};
+  const auto whole = n.price * token_amount{copies.size()} + n.margin;
   if (scope.limits == budget_scope::kind::wallet)
-    return filecoin::to_text(n.payer) == scope.name ? n.price * token_amount{copies.size()} : token_amount{};
+    return filecoin::to_text(n.payer) == scope.name ? whole : token_amount{};
   if (scope.name.empty() || !key.own.value.empty())
-    return scope.name.empty() || scope.name == n.owner.value ? n.price * token_amount{copies.size()} : token_amount{};
+    return scope.name.empty() || scope.name == n.owner.value ? whole : token_amount{};
   auto& known = shares_[key.piece];
-  if (const auto last = std::ranges::max(copies); known.by_copy.size() < last || known.price != n.price) {
+  if (const auto last = copies.empty() ? 1 : std::ranges::max(copies);
+      known.by_copy.size() < last || known.price != n.price) {
     WEIR_TRY(const auto shares, piece_shares::load(state, key.piece, {}, false));
     known = {read_at_, {}, n.price};
     for (std::uint32_t copy = 1; copy <= std::max(last, n.lasting + n.due); ++copy)
       known.by_copy.push_back(shares.divide(n.price, copy));
   }
-  token_amount sum;
+  auto sum = known.by_copy[0].contains(owner_id{scope.name}) ? n.margin : token_amount{};
   for (const auto copy : copies)
     if (const auto share = known.by_copy[copy - 1].find(owner_id{scope.name}); share != known.by_copy[copy - 1].end())
       sum = sum + share->second;
@@ -184,7 +249,8 @@ result<token_amount> upkeep_reserve::amount_in(const records::reader& state, con
 
 result<token_amount> upkeep_reserve::kept_free(const records::reader& state, const deal_policy& policy, epoch now,
                                                const budget_scope& scope, const promise_key& except) {
-  if (read_at_ == no_epoch || now - read_at_ >= needs_lifetime)
+  WEIR_TRY(const bool is_outdated, has_refused_deal(state));
+  if (is_outdated || read_at_ == no_epoch || now - read_at_ >= needs_lifetime)
     WEIR_CHECK(read_needs(state, policy, now));
   if (!sums_.contains(scope)) {
     token_amount all;

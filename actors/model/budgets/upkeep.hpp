@@ -2,6 +2,7 @@
 // Repairs and renewals, which go before new data in every budget.
 #include "actors/model/budgets/piece_shares.hpp"
 #include "actors/model/deals/plan.hpp"
+#include "actors/model/providers/select.hpp"
 #include "storage/records/reader.hpp"
 
 #include <map>
@@ -41,7 +42,8 @@ struct budget_scope {
 };
 
 /// Computes what new data must leave free in a budget: the repairs that are needed, and the renewals that new spending
-/// could displace, at the prices of the deals that they replace. It reads all deals, at most once an hour unless it is
+/// could displace, at the prices of the deals that they replace. Until a provider has published it, a deal that is due
+/// also has the price that it would have after a refusal. It reads all deals, at most once an hour unless it is
 /// invalidated, and only when it is asked.
 class upkeep_reserve {
 public:
@@ -50,6 +52,8 @@ public:
     providers, ///< no money is kept free for them
     own_limit, ///< a user's budget or a replication's limit; the node's budget keeps nothing free for them
   };
+
+  explicit upkeep_reserve(const selection_limits& limits) : limits_{limits} {}
 
   /// `except` is the plan that asks.
   result<token_amount> kept_free(const records::reader& state, const deal_policy& policy, epoch now,
@@ -74,7 +78,8 @@ private:
     owner_id owner;    ///< of a content with its own terms
     std::string round; ///< likewise
     address payer;
-    token_amount price; ///< of one copy; the rent of a warm one
+    token_amount price;  ///< of one copy; the rent of a warm one
+    token_amount margin; ///< what its unpublished deals would cost more at the next provider
     std::uint32_t lasting = 0;
     std::uint32_t due = 0;  ///< repairs and renewals that can be made now
     std::uint32_t lost = 0; ///< those of them whose old copy no longer counts
@@ -86,9 +91,18 @@ private:
     token_amount price;
   };
 
+  /// What decides the providers of a deal: its size, the copies, whether it is verified, the named ones, the price
+  /// limit.
+  using offer_key = std::tuple<std::uint64_t, std::uint32_t, bool, std::vector<address>, token_amount>;
+
   template <class Kept>
   static need need_of(const Kept& kept, const std::vector<deal>& deals, bool is_warm, const deal_policy& policy,
                       epoch now);
+  /// Raises the price of a need that is due or unpublished, and sets its margin.
+  template <class Kept>
+  status allow_for_refusal(const records::reader& state, const Kept& kept, const selection_request& wanted,
+                           std::vector<deal> deals, const deal_policy& policy, epoch now, need& n);
+  result<bool> has_refused_deal(const records::reader& state) const;
   status add_needs(const records::reader& state, const piece& p, const deal_policy& policy, epoch now);
   status read_needs(const records::reader& state, const deal_policy& policy, epoch now);
   /// The numbers of the copies, counted from 1, that the budget must leave room for.
@@ -96,7 +110,10 @@ private:
   result<token_amount> amount_in(const records::reader& state, const budget_scope& scope, const promise_key& key,
                                  const need& n);
 
+  const selection_limits& limits_;
   epoch read_at_ = no_epoch;
+  std::map<offer_key, token_amount> fallback_prices_; ///< for one epoch
+  std::vector<deal_uuid> unpublished_;                ///< the repairs and renewals that a provider can still refuse
   address default_payer_;
   std::map<promise_key, need> needs_;
   std::map<budget_scope, token_amount> sums_; ///< of `needs_`, so that a plan does not visit all of them

@@ -50,7 +50,7 @@ private:
 
   plan_scheduler scheduler_{*this, policy_};
   piece_reshaper reshaper_{*this, policy_};
-  plan_budgets budgets_{*this, policy_, parts_.requires_budget};
+  plan_budgets budgets_{*this, policy_, parts_.limits, parts_.requires_budget};
   provider_chooser providers_{*this, policy_, parts_.limits, scheduler_};
   transfer_turns turns_{*this, policy_, scheduler_};
   plan_funding funding_{*this, scheduler_, budgets_};

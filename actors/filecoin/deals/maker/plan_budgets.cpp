@@ -6,7 +6,6 @@
 #include "actors/model/budgets/owner_budget_problem.hpp"
 #include "actors/model/budgets/user_budgets.hpp"
 #include "actors/model/catalog/part_chain.hpp"
-#include "actors/model/deals/deal_records.hpp"
 #include "actors/store/holdings/quota.hpp"
 
 #include <algorithm>
@@ -325,11 +324,7 @@ void plan_budgets::on_event(const event& e) {
     return;
   }
   totals_.mark_inexact();
-  const auto state = service_.newest();
-  const auto ended = state->get<deal>(deal_uuid{e.subject});
-  // A rejected repair is due again, and new data must not take its share. Other rejections change no need.
-  if (e.kind != event_kind::deal_rejected || !ended
-      || std::ranges::any_of(deals_of_piece(*state, ended->value.piece).value_or({}), budgets::was_active_once))
+  if (e.kind != event_kind::deal_rejected) // the reserve itself notices a rejected repair
     upkeep_.invalidate();
 }
 

@@ -12,8 +12,8 @@ namespace weir {
 
 class plan_budgets {
 public:
-  plan_budgets(const service& frame, const deal_policy& policy, bool requires_budget)
-      : service_{frame}, policy_{policy}, requires_budget_{requires_budget} {}
+  plan_budgets(const service& frame, const deal_policy& policy, const selection_limits& limits, bool requires_budget)
+      : service_{frame}, policy_{policy}, requires_budget_{requires_budget}, upkeep_{limits} {}
 
   /// What keeps the plan from buying the node's first copy; see first_budget.hpp. Repairs and renewals never wait.
   result<problem> find_missing_budget(const target_plan& p) const;

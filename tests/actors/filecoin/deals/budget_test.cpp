@@ -102,6 +102,44 @@ TEST_F(deal_budgets, a_repair_goes_before_new_data_that_waited_longer) {
   EXPECT_EQ(all<deal>().size(), 4U) << "new data gets the rest";
 }
 
+/// The budget covers three cheap deals, or one at the last provider. New data waits, and an old piece has lost a copy.
+struct budget_with_dear_provider : deal_budgets {
+  content old, added;
+
+  void SetUp() override {
+    add_providers(5);
+    providers->all.at(address::from_id(1004)).price = token_amount{3'000'000};
+    options.deals.budget = {(one_deal * token_amount{7}).divided_by(2), 5000};
+    start();
+    old = upload("old", random_bytes(300'000), {}, 3);
+    close_and_settle();
+    added = upload("new", random_bytes(300'000), {}, 1);
+    close_and_settle();
+    slash_one();
+    ASSERT_EQ(all<deal>().size(), 3U);
+  }
+};
+
+TEST_F(budget_with_dear_provider, a_refused_repair_keeps_its_place_before_new_data) {
+  providers->all.at(address::from_id(1003)).refuse_with = "no";
+  pass(5000);
+  live(15);
+  settle();
+  EXPECT_EQ(deal_states()[deal_state::rejected], 1);
+  EXPECT_EQ(get<content>(old.id).state, content_state::active);
+  EXPECT_EQ(get<content>(added.id).problem.code, errc::over_budget);
+}
+
+TEST_F(budget_with_dear_provider, new_data_gets_the_rest_once_the_repair_is_published) {
+  pass(5000);
+  live(4);
+  EXPECT_EQ(all<deal>().size(), 4U);
+  settle();
+  pass(250);
+  settle();
+  EXPECT_EQ(get<content>(added.id).state, content_state::active);
+}
+
 TEST_F(deal_budgets, new_data_leaves_room_for_renewals_that_fall_due_in_the_period) {
   add_providers(2);
   options.deals.budget = {one_deal * token_amount{2}, 5000};
