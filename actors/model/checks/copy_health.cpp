@@ -177,13 +177,11 @@ struct health_update {
     return {};
   }
 
-  /// A round replaces one copy, or all that are due if none can be read.
+  /// A round replaces one copy. A piece without a readable copy waits for no round.
   bool replaced_recently(const std::vector<deal>& of_target) const {
-    const bool replaces_all = repair::count_copies(of_target, round.now).readable == 0;
-    return std::ranges::any_of(deals, [&](const deal& d) {
-      return d.written_off_at != no_epoch && round.now - d.written_off_at < options.replacement_gap
-             && !(replaces_all && d.written_off_at == round.now);
-    });
+    return repair::count_copies(of_target, round.now).readable > 0 && std::ranges::any_of(deals, [&](const deal& d) {
+             return d.written_off_at != no_epoch && round.now - d.written_off_at < options.replacement_gap;
+           });
   }
 
   /// The defect that has lasted long enough to be reported.
@@ -362,12 +360,19 @@ result<transaction_builder> approve_replacements(const records::reader& state, c
     round.now = std::max(round.now, d.checked_at);
   const copy_check_options options;
   health_update update{state, round, options, std::move(deals), {}, true};
+  bool has_written_off = false;
   for (auto& d : update.deals) {
-    if (d.state != deal_state::active || d.alert.code != errc::needs_approval)
+    if (d.state != deal_state::active || d.written_off || !d.alert.any())
       continue;
     update.evaluate(d);
+    has_written_off = has_written_off || d.written_off;
     WEIR_CHECK(update.write(d));
   }
+  if (!has_written_off)
+    return fail(errc::precondition,
+                "Nothing of the piece waits for an approval: neither its padding nor the replacement of a copy. "
+                "`weir piece show` lists its problem and its deals.",
+                piece_id.text());
   return std::move(update.made);
 }
 

@@ -46,7 +46,8 @@ result<std::vector<deal>> active_deals_of(const records::reader& state, const ci
 result<transaction_builder> record_checks(const records::reader& state, const check_round& round,
                                           const copy_check_options& options);
 
-/// Writes off the copies whose replacement has stopped, which buys one more round. Empty if there are none.
+/// Writes off the copies whose replacement has stopped or is delayed, which buys one more round. errc::precondition if
+/// there are none.
 result<transaction_builder> approve_replacements(const records::reader& state, const cid& piece_id, epoch now);
 
 /// Whether further failed checks can change nothing: the alert is raised, and no check would write the deal off.

@@ -1,4 +1,5 @@
 // Bytes whose providers stop serving them get readable copies again, from any source that has them.
+#include "actors/model/checks/copy_health.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
@@ -60,12 +61,42 @@ TEST_F(unreadable_copies, are_replaced_in_one_round_when_no_holder_serves) {
   EXPECT_TRUE(is_safe(store("new", random_bytes(100'000)))) << "new data avoids the providers that serve nothing";
 }
 
+TEST_F(unreadable_copies, wait_for_no_earlier_replacement_when_no_holder_serves) {
+  providers->all.at(all<deal>().at(0).provider).hides = true;
+  days(10);
+  ASSERT_EQ(all<deal>().size(), 3u);
+  days(8); // the replacement has served for over a week
+  hide_at_holders();
+  days(10);
+  EXPECT_EQ(all<deal>().size(), 5u);
+  EXPECT_TRUE(is_safe(kept));
+}
+
+TEST_F(unreadable_copies, are_replaced_before_the_next_round_if_the_operator_approves) {
+  const auto approve = [this] {
+    return approve_replacements(*records->snapshot(), all<piece>().at(0).cid, chain->head);
+  };
+  const auto first = all<deal>();
+  providers->all.at(first.at(0).provider).hides = true;
+  days(10);
+  const auto needless = approve();
+  EXPECT_TRUE(!needless && needless.error().code == errc::precondition);
+  providers->all.at(first.at(1).provider).hides = true;
+  days(10);
+  ASSERT_EQ(all<deal>().size(), 3u);
+  auto approval = approve();
+  ASSERT_TRUE(approval && !approval->empty());
+  ASSERT_TRUE(ask<committed_ptr>(gate, atom::commit_v, approval->take()));
+  settle();
+  EXPECT_EQ(all<deal>().size(), 4u);
+}
+
 TEST_F(unreadable_copies, are_replaced_twice_if_no_replacement_can_be_read) {
   for (auto& [id, p] : providers->all)
     p.hides = true;
-  days(30);
+  days(10);
   EXPECT_EQ(all<deal>().size(), 4u);
-  days(70);
+  days(90);
   EXPECT_EQ(all<deal>().size(), 6u);
   EXPECT_EQ(all<deal>().back().alert.code, errc::needs_approval);
 }
