@@ -18,7 +18,7 @@ constexpr std::array kinds{
     event_info{content_proposed, "content.proposed", "Providers accepted all required deals."},
     event_info{content_published, "content.published", "All required deals are on chain."},
     event_info{content_active, "content.active", "All required deals are active and final."},
-    event_info{content_degraded, "content.degraded", "A copy was lost and must be replaced."},
+    event_info{content_degraded, "content.degraded", "A copy was lost, or the number of copies was raised."},
     event_info{content_failed, "content.failed", "No provider took the content in 90 days of trying."},
     event_info{content_problem, "content.problem", "A problem that blocks the content appeared or was resolved."},
     event_info{content_offloaded, "content.offloaded", "The local copy was dropped."},

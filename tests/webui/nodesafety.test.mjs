@@ -65,7 +65,7 @@ test('an estimate precedes the deals, and the alerts of a slashed deal resolve w
   await page.goto(`${node.url}/#/activity`)
   await fetch(`${node.url}/api/v1/devnet/slash`, { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: JSON.stringify({ deal: deal.id }) })
   await page.waitForSelector('.alerts li.resolved:has-text("was slashed")')
-  await page.waitForSelector('.alerts li.resolved:has-text("ledger.csv lost a copy")')
+  await page.waitForSelector('.alerts li.resolved:has-text("ledger.csv has too few copies")')
   await page.goto(`${node.url}/#/`)
   await page.waitForSelector('[data-health=replicated]:has-text("1 content")')
   assert.deepEqual(faults, [])

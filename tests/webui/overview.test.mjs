@@ -143,7 +143,7 @@ test('a lost copy that nothing replaces is named as such, with the button that m
   world.put('contents', { ...film, state: 'degraded' }, { ...world.event('content.degraded', id, { name: 'film.mp4' }), owner })
   await show(world, '/')
   await reads('.answer .more', /1 content will not be repaired automatically/)
-  assert.doesNotMatch(await text('main'), /waiting for|Weir replaces/)
+  assert.doesNotMatch(await text('main'), /waiting for|Weir replaces|Weir makes/)
   const item = page.locator('.conditions li', { hasText: 'film.mp4' })
   assert.match(await item.innerText(), /No provider has a copy of it any more/)
   assert.equal(await item.getByRole('link', { name: 'Push config' }).getAttribute('href'), `#/${owner}/push/${film.cid}`)
@@ -175,8 +175,8 @@ test('what one cause did to many is one alert, one alone is named', async () => 
   await show(world, '/activity')
   const lines = page.locator('.alerts li')
   await soon(() => lines.count(), 2)
-  await reads('.alerts li:first-child', new RegExp(`${others.length} contents lost a copy`))
-  await reads('.alerts li:last-child', new RegExp(`${first.name} lost a copy`))
+  await reads('.alerts li:first-child', new RegExp(`${others.length} contents have too few copies`))
+  await reads('.alerts li:last-child', new RegExp(`${first.name} has too few copies`))
 })
 
 test('a long name takes no room from the others', async () => {

@@ -125,7 +125,7 @@ void make_notice(condition& c, const outage_survey& outages) {
   if (outages.has_repairs) {
     c.id += ":repair";
     c.progress = static_cast<std::uint64_t>(outages.repaired_at.value);
-    c.problem.message += " A copy is sound, and the others are being replaced.";
+    c.problem.message += " A copy is sound, and the node is arranging new ones.";
     c.remedy = "The node does that by itself. If it makes no progress, `weir explain NAME` shows why.";
     return;
   }

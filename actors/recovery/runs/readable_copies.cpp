@@ -27,17 +27,22 @@ result<copy_count> copy_counter::of_piece(const cid& id) {
   const auto why = p ? p->value.problem : problem{};
   const auto state =
       static_cast<std::uint8_t>(from_ == copy_stage::active ? deal_state::active : deal_state::activated);
-  copy_count found{.has_trouble = why.any() && why.code != errc::overloaded,
-                   .is_blocked =
-                       lacks_money(why) || why.code == errc::precondition || why.code == errc::needs_approval};
-  std::set<address> holders;
+  const bool is_blocked = why.any() && why.code != errc::overloaded;
+  copy_count found{.has_trouble = is_blocked, .is_blocked = is_blocked};
+  std::set<address> holders, keepers, former;
   for (const auto& d : deals) {
     if (is_readable_copy(d, from_, read_due_))
       holders.insert(d.provider);
-    found.had_copy |= grade(d).stage >= from_ || std::ranges::count(d.life, state, &moment::state) > 0;
+    if (grade(d).is_kept(from_))
+      keepers.insert(d.provider);
+    if (grade(d).stage >= from_ || std::ranges::count(d.life, state, &moment::state) > 0)
+      former.insert(d.provider);
     found.has_trouble |= !grade(d).counts(copy_stage::intended, tolerated_by_verdict);
   }
   found.readable = static_cast<std::uint32_t>(holders.size());
+  found.kept = static_cast<std::uint32_t>(keepers.size());
+  found.ever = static_cast<std::uint32_t>(former.size());
+  found.had_copy = !former.empty();
   return pieces_[id] = found;
 }
 
@@ -46,7 +51,7 @@ result<copy_count> copy_counter::of_content(const content_id& id) {
   WEIR_TRY(const auto old, places.old ? of_piece(places.old->piece) : result<copy_count>{copy_count{}});
   if (places.parts.empty())
     return old.readable > 0 ? old : copy_count{0, old.had_copy};
-  copy_count all{UINT32_MAX, true};
+  copy_count all{.readable = UINT32_MAX, .had_copy = true, .kept = UINT32_MAX, .ever = UINT32_MAX};
   for (const auto& at : places.parts) {
     WEIR_TRY(auto part, of_piece(at.piece));
     if (has_old_place(places, at)) {
@@ -54,9 +59,17 @@ result<copy_count> copy_counter::of_content(const content_id& id) {
       part = old.readable > part.readable ? old : part;
     }
     all = {std::min(all.readable, part.readable), all.had_copy && part.had_copy, all.has_trouble || part.has_trouble,
-           all.is_blocked || part.is_blocked};
+           all.is_blocked || part.is_blocked,     std::min(all.kept, part.kept), std::min(all.ever, part.ever)};
   }
   return all;
+}
+
+const char* state_of_missing_copies(const copy_count& count, std::uint32_t missing, std::uint32_t wanted) {
+  if (count.kept + missing > wanted)
+    return count.readable < wanted ? "unavailable" : "at risk";
+  if (count.is_blocked)
+    return "missing";
+  return count.ever < wanted ? "being made" : "being replaced";
 }
 
 } // namespace weir::recovery

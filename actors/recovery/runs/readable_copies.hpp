@@ -15,8 +15,15 @@ struct copy_count {
   std::uint32_t readable = 0; ///< the providers, for the part that has the fewest
   bool had_copy = false;      ///< every part has had one that reached the stage
   bool has_trouble = false;   ///< a deal has failed or is in doubt, or its piece cannot get one
-  bool is_blocked = false;    ///< funds, a budget or a pause keep a piece from its copies
+  bool is_blocked = false;    ///< a problem, such as funds or providers, keeps a piece from its copies
+  std::uint32_t kept =
+      0; ///< the providers whose copy has reached the stage and is not being replaced, even if it fails
+  std::uint32_t ever = 0; ///< the providers whose copy has ever reached the stage
 };
+
+/// Says what becomes of the `missing` of the `wanted` copies, such as "being replaced". A copy that fails is only
+/// "unavailable" until it is written off.
+const char* state_of_missing_copies(const copy_count& count, std::uint32_t missing, std::uint32_t wanted);
 
 /// Reads the deals of each piece once. `state` must outlive it.
 class copy_counter {

@@ -192,6 +192,7 @@ result<std::string> run_judge::describe_shortfall(const std::vector<unsafe_share
     return std::string{};
   std::uint32_t missing = 0, wanted = 0;
   bool is_blocked = is_node_paused(state_);
+  copy_count worst;
   problem risk;
   for (const auto& each : shares) {
     WEIR_TRY(const auto count, proven_.of_content(each.sample));
@@ -205,14 +206,15 @@ result<std::string> run_judge::describe_shortfall(const std::vector<unsafe_share
     // A copy with a notice is readable, and is replaced all the same.
     else if (const auto lacking = each.copies - std::min(each.copies, count.readable);
              std::max(lacking, is_at_risk && count.has_trouble ? 1U : 0U) > missing)
-      std::tie(missing, wanted) = std::pair{std::max(lacking, 1U), each.copies};
+      std::tie(missing, wanted, worst) = std::tuple{std::max(lacking, 1U), each.copies, count};
     else if (is_at_risk && missing == 0)
       risk = {errc::precondition, {}};
   }
   if (risk.code == errc::out_of_sync)
     return std::string{"The node has not seen its copies for over a day."};
+  worst.is_blocked = is_blocked;
   if (missing > 0 && wanted > 1)
-    return missing_copies_text(missing, wanted) + (is_blocked ? " missing." : " being replaced.");
+    return missing_copies_text(missing, wanted) + " " + state_of_missing_copies(worst, missing, wanted) + ".";
   if (missing > 0 || risk.any())
     return std::string{"Its copies are at risk."};
   const bool is_usual =

@@ -131,9 +131,9 @@ def an_outage_of_ten_days_is_a_notice_and_the_last_night_is_named(folder: pathli
         for day in range(1, 11):
             home.pass_day()
             home.check_quiet()
-            if day in (4, 7):
+            if day in (4, 7):  # nothing is replaced in the first seven days
                 headline = headline_of(home)
-                check(headline.endswith("can be recovered. One of two copies is being replaced."), headline)
+                check(headline.endswith("can be recovered. One of two copies is unavailable."), headline)
                 check(home.number_of("newest") - home.number_of("recoverable") <= 3, f"{home.runs()}")
             at_risk = [each for each in home.get("/conditions")["items"] if each["code"] == "data-at-risk"]
             check(all("410f" in each["problem"]["message"] for each in at_risk), f"no provider is named: {at_risk}")

@@ -28,7 +28,7 @@ export function alertWords({ kind, subject, owner, fields = {} }: WeirEvent, nam
     case 'wallet.low': return { what: `Low balance on ${shortCid(subject)}`, said, tone: 'wait' }
     case 'deal.failed': return { what: `${deal} failed`, said, tone: lost }
     case 'deal.slashed': return { what: `${deal} was slashed`, said, tone: lost }
-    case 'content.degraded': return { what: `${content} lost a copy`, said: said || (owner?.startsWith('ffs/') ? 'Lost copies are replaced if the storage config enables repair.' : 'Weir replaces lost copies automatically.'), tone: lost }
+    case 'content.degraded': return { what: `${content} has too few copies`, said: said || (owner?.startsWith('ffs/') ? 'Lost copies are replaced if the storage config enables repair.' : 'Weir makes the missing copies automatically.'), tone: lost }
     case 'deal.unhealthy': return fields.writtenOff === 'true' ? { what: `${deal} was written off`, said, tone: lost } : { what: `${deal} is unhealthy`, said, tone: 'wait' }
     case 'deal.unresolved': return { what: `${deal} has an unknown fate`, said, tone: 'wait' }
     case 'content.lost': return { what: `${content} is lost`, said: 'Neither this node nor a provider has a copy.', tone: lost }
@@ -48,7 +48,7 @@ export function manyAlerts(kind: string, n: number, provider = ''): string {
   switch (kind) {
     case 'deal.failed': return `${n} deals with ${provider} failed`
     case 'deal.slashed': return `${n} deals with ${provider} were slashed`
-    case 'content.degraded': return `${n} contents lost a copy`
+    case 'content.degraded': return `${n} contents have too few copies`
     case 'deal.unhealthy': return `${n} deals with ${provider} are unhealthy`
     case 'deal.unresolved': return `${n} deals with ${provider} have an unknown fate`
     case 'content.lost': return `${n} contents are lost`

@@ -1,6 +1,7 @@
 // Bytes whose providers stop serving them get readable copies again, from any source that has them.
 #include "actors/model/checks/copy_health.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
+#include "actors/recovery/runs/readable_copies.hpp"
 #include "tests/actors/support/domain_fixture.hpp"
 
 namespace weir::test {
@@ -99,6 +100,23 @@ TEST_F(unreadable_copies, are_replaced_twice_if_no_replacement_can_be_read) {
   days(90);
   EXPECT_EQ(all<deal>().size(), 6u);
   EXPECT_EQ(all<deal>().back().alert.code, errc::needs_approval);
+}
+
+TEST_F(unreadable_copies, are_said_to_be_replaced_only_when_they_are) {
+  const auto state_of_one = [this](std::uint32_t wanted) -> std::string {
+    const auto state = records->snapshot();
+    recovery::copy_counter copies{*state, copy_stage::active, no_epoch};
+    return recovery::state_of_missing_copies(*copies.of_content(kept.id), 1, wanted);
+  };
+  EXPECT_EQ(state_of_one(3), "being made");
+  providers->all.at(all<deal>().at(0).provider).hides = true;
+  days(4);
+  EXPECT_EQ(state_of_one(2), "unavailable");
+  for (int day = 0; day < 7 && all<deal>().size() == 2; ++day) {
+    pass(epochs_per_day);
+    live(3);
+  }
+  EXPECT_EQ(state_of_one(2), "being replaced");
 }
 
 TEST_F(unreadable_copies, need_no_approval_once_their_piece_is_retired) {
