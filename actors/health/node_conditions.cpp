@@ -188,6 +188,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
   const bool auto_deposit = cluster::is_auto_deposit_on(*state, node.env.archive.get());
   add("account", find_funds_condition(*state, auto_deposit, evidence_of(node.env.world)));
   add("sets", find_unknown_pieces(*state));
+  add("preparations", find_blocked_preparations(*state));
   add("deposit", find_deposit_condition(*state, auto_deposit));
   if (auto sources = find_source_conditions(*state, query.arrivals, query.now)) {
     add("runs", std::move(sources->conditions));
@@ -208,6 +209,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
     add("progress", find_stalled_data(*state, query.stalls));
     add("proofs", find_unread_sets(node, *state));
     add("replications", find_blocked_replications(*state));
+    add("stray-sets", find_stray_sets(*state, query.stalls.head));
     add("deletions", find_held_deletions(*state, query.now.wall, node.env.clock->now()));
   }
   if (const auto damage = node.env.records().known_damage())

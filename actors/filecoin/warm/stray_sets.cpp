@@ -10,6 +10,7 @@
 #include "actors/model/providers/domains.hpp"
 #include "actors/model/warm/copies.hpp"
 #include "actors/model/warm/costs.hpp"
+#include "actors/model/warm/set_ranking.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
@@ -161,7 +162,55 @@ private:
   std::vector<deal> moves_;
 };
 
+/// Whether the copy's set is in use, is being drained, or was chosen by the owner. `better` counts the providers of
+/// fuller sets.
+result<bool> explains_its_set(const records::reader& state, const deal& copy, std::size_t better, epoch now) {
+  WEIR_TRY(const auto needed, copies_needed(state, copy));
+  // The drain is planned once a day.
+  if (needed > better || now - copy.created_at < min_stray_time + 2 * epochs_per_day
+      || !grade(copy, now).counts(copy_stage::active, doubt::no_recent_check))
+    return true;
+  WEIR_TRY(const auto p, state.get<piece>(copy.piece));
+  WEIR_TRY(const auto own, state.find<content>(copy.content));
+  WEIR_TRY(const auto deals, deals_of_piece(state, copy.piece));
+  const auto& named = own ? own->value.terms.only : p.value.providers.only;
+  return !named.empty() || !datasets::replication_of(copy.round).empty()
+         || std::ranges::any_of(deals,
+                                [&copy](const deal& d) { return d.replaces == copy.uuid && grade(d).is_kept(); });
+}
+
 } // namespace
+
+result<std::vector<set_record>> find_undrained_sets(const records::reader& state, epoch now) {
+  WEIR_TRY(auto sets, ranked_sets(state));
+  std::map<std::pair<address, bool>, std::set<address>> providers; // by payer and kind of set
+  std::map<std::string, std::size_t> candidates; // with the number of providers that have a better set
+  for (const auto& set : sets) {
+    auto& better = providers[{set.payer, set.indexed}];
+    if (!set.takes_pieces())
+      continue;
+    if (!better.empty() && set.pieces != 0 && set.unknown_pieces == 0) // unknown pieces have their own condition
+      candidates[set.id] = better.size();
+    better.insert(set.provider);
+  }
+  std::set<std::string> with_copies;
+  result<bool> is_explained = false;
+  WEIR_CHECK(state.each<deal>([&](const records::stored<deal>& d) {
+    const auto set = candidates.find(d.value.warm.set);
+    if (set != candidates.end() && is_good(d.value.state)) {
+      with_copies.insert(set->first);
+      is_explained = explains_its_set(state, d.value, set->second, now);
+      if (is_explained && *is_explained)
+        candidates.erase(set);
+    }
+    return is_explained.ok() && !candidates.empty();
+  }));
+  if (!is_explained)
+    return is_explained.error();
+  std::erase_if(sets,
+                [&](const set_record& set) { return !candidates.contains(set.id) || !with_copies.contains(set.id); });
+  return sets;
+}
 
 result<std::vector<deal>> plan_drain(const records::reader& state, const planning_facts& facts) {
   WEIR_TRY(auto sets, set_chooser::load(state, facts));

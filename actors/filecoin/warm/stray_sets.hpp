@@ -13,7 +13,11 @@ inline constexpr epoch_delta min_stray_time = 7 * epochs_per_day;
 /// names the old copy in `replaces`. It reads every deal, so it blocks.
 result<std::vector<deal>> plan_drain(const records::reader& state, const planning_facts& facts);
 
-/// Commits one of those. The transaction is empty if the plan is out of date.
+/// The sets that stay although fuller ones could take all their copies, because `plan_drain` does not move those. It
+/// blocks.
+result<std::vector<set_record>> find_undrained_sets(const records::reader& state, epoch now);
+
+/// Commits a successor from `plan_drain`. The transaction is empty if the plan is out of date.
 result<transaction_builder> intend_successor(const records::reader& state, const deal& successor);
 
 } // namespace weir::warm

@@ -1,9 +1,11 @@
 #include "actors/health/conditions/blocked_work.hpp"
 
+#include "actors/filecoin/warm/stray_sets.hpp"
 #include "actors/health/conditions/owned_condition.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/replication_tables.hpp"
+#include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
 
@@ -31,6 +33,48 @@ result<std::vector<condition>> find_blocked_replications(const records::reader& 
     made.is_pending = may_pass;
     made.ageing = is_paused ? ageing::none : may_pass ? ageing::running_time : ageing::calendar;
     found.push_back(std::move(made));
+  }
+  return found;
+}
+
+result<std::vector<condition>> find_blocked_preparations(const records::reader& state) {
+  std::vector<condition> found;
+  WEIR_TRY(const auto sets, state.list<dataset>());
+  WEIR_TRY(const auto replications, state.list<replication>());
+  for (const auto& each : sets) {
+    const auto& set = each.value;
+    const auto replicates_it = [&set](const stored<replication>& r) {
+      return r.value.dataset == set.id && !r.value.single_deal && r.value.state != replication_state::removed;
+    };
+    if (set.problem.code != errc::disk_full
+        || (set.state != dataset_state::active && set.state != dataset_state::failed)
+        || std::ranges::any_of(replications, replicates_it))
+      continue;
+    WEIR_TRY(auto made, owned_condition(state, condition_code::data_blocked,
+                                        {{"dataset", set.id, set.name, set.owner, set.problem, "weir prep list"}, 1}));
+    made.remedy = set.state == dataset_state::failed
+                      ? "Free space on the disk of the data folder, and run `weir prep resume DATASET`."
+                      : "Free space on the disk of the data folder, or run `weir rep start --dataset-id DATASET`.";
+    made.ageing = ageing::calendar;
+    found.push_back(std::move(made));
+  }
+  return found;
+}
+
+result<std::vector<condition>> find_stray_sets(const records::reader& state, epoch head) {
+  std::vector<condition> found;
+  WEIR_TRY(const auto sets, warm::find_undrained_sets(state, head));
+  for (const auto& set : sets) {
+    const auto number = std::to_string(set.data_set);
+    auto& made = found.emplace_back(condition::of(
+        condition_code::warm_account, "node", "warm storage",
+        {errc::precondition, "The data set " + number + " at " + filecoin::to_text(set.provider)
+                                 + " costs its monthly fee, and its pieces cannot move to fuller sets."}));
+    made.id += ":stray-set-" + number;
+    made.severity = severity::notice;
+    made.remedy =
+        "No data is at risk. The node tries daily, and moves them once the other providers take them, the free "
+        "funds suffice, and a year of the fee pays for it.";
   }
   return found;
 }

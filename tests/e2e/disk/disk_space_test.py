@@ -184,9 +184,11 @@ def the_index_and_the_padding_of_a_data_set_reserve_room(folder: pathlib.Path) -
         api = restart()
         eventually(lambda: (found := api.get("/api/v1/datasets/set"))["problem"] or found["index"], "the index step")
         check(not api.get("/api/v1/datasets/set")["index"], "the index has taken the room of the records")
+        check("data-blocked:set" in conditions(api), f"{conditions(api)}")
         leave_free(folder, 4 * MIB + MIB // 2)
         weir(api, "prep", "resume", "set")
         eventually(lambda: api.get("/api/v1/datasets/set")["index"], "the index")
+        check("data-blocked:set" not in conditions(api), "the condition stays")
 
         def status() -> dict:
             devnet_of(folder).post("/devnet/advance", {"epochs": 5})

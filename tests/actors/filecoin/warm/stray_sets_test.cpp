@@ -2,6 +2,7 @@
 #include "actors/filecoin/warm/stray_sets.hpp"
 
 #include "actors/filecoin/warm/retention.hpp"
+#include "actors/health/conditions/blocked_work.hpp"
 #include "tests/actors/filecoin/warm/warm_fixture.hpp"
 
 namespace weir::test {
@@ -80,6 +81,24 @@ TEST_F(warm_stray_sets, the_old_copy_goes_once_its_successor_is_verified) {
 TEST_F(warm_stray_sets, nothing_moves_if_the_fees_exceed_a_year_of_the_saving) {
   facts.prices.add_fee = token_amount{12'000};
   EXPECT_TRUE(plan().empty());
+}
+
+TEST_F(warm_stray_sets, a_set_is_a_condition_while_it_is_neither_needed_nor_drained) {
+  const auto listed = [this] {
+    const auto found = health::find_stray_sets(*store->snapshot(), now);
+    std::string ids;
+    for (const auto& each : *found)
+      ids += each.id;
+    return ids;
+  };
+  EXPECT_EQ(listed(), "warm-account:stray-set-3");
+  held.copies = 3;
+  save(held);
+  EXPECT_EQ(listed(), "");
+  held.copies = 2;
+  save(held);
+  apply(warm::intend_successor(*store->snapshot(), plan().at(0)));
+  EXPECT_EQ(listed(), "");
 }
 
 TEST_F(warm_stray_sets, nothing_moves_without_free_funds) {
