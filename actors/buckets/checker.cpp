@@ -17,8 +17,8 @@ result<bool> needs_repair(const records::reader& state, const cid& piece_id, epo
   if (!p || p->value.state == piece_state::retired)
     return false;
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
-  if (plan_deals(p->value, deals_for({}, deals), {}, now).wanted > 0
-      || repair::needs_fetching_back(state, p->value, deals, now))
+  WEIR_TRY(const bool fetches_back, repair::needs_fetching_back(state, p->value, deals, now));
+  if (plan_deals(p->value, deals_for({}, deals), {}, now).wanted > 0 || fetches_back)
     return true;
   WEIR_TRY(const auto own, contents_on_own_terms(state, p->value));
   return std::ranges::any_of(

@@ -66,7 +66,8 @@ status regenerate_index(const task_environment& env, const car_owner& owner, con
 result<bool> has_remote_copy(const task_environment& env, const records::reader& state, const cid& piece_id) {
   WEIR_TRY(const auto providers, sources_of(state, piece_id));
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
-  if (is_generated_car(state, piece_id) && std::ranges::any_of(deals, has_downloaded))
+  WEIR_TRY(const bool is_generated, is_generated_car(state, piece_id));
+  if (is_generated && std::ranges::any_of(deals, has_downloaded))
     return true;
   const auto& cluster = env.d.cluster;
   if (!providers.empty() || !cluster)
@@ -205,7 +206,8 @@ result<bool> ensure_stored_car(const task_environment& env, const piece& p, bool
   const interruption check = [&env] { return *env.d.stopping ? status{fail(errc::cancelled)} : status{}; };
   WEIR_TRY(const bool intact, regeneration::verify_or_regenerate(env, p, false, check));
   const bool damaged = !intact && env.shelf->has_file(p.cid);
-  if (intact || !(damaged || restore) || has_car_source(*env.d.look(), p.cid))
+  WEIR_TRY(const bool has_source, has_car_source(*env.d.look(), p.cid));
+  if (intact || !(damaged || restore) || has_source)
     return intact;
   const auto made = regenerate_car(env, p, check);
   if (made || !damaged || made.error().code == errc::cancelled)

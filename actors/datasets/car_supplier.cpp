@@ -225,7 +225,7 @@ struct car_supplier {
       for (std::size_t i = 0; i < marks.size() && !made; ++i)
         source_read = made = produce(p, marks[i], to);
     };
-    const bool prefers_source = can_generate_here(d.cluster.get(), *d.look(), p.cid);
+    WEIR_TRY(const bool prefers_source, can_generate_here(d.cluster.get(), *d.look(), p.cid));
     if (prefers_source)
       read_sources();
     const auto read_members = [&]() -> status {
@@ -304,7 +304,8 @@ struct car_supplier {
         return record_source_read(newest, piece_id, *outcome);
       transaction_builder t;
       WEIR_TRY(const bool lacks_deals, is_with_nobody(newest, piece_id));
-      if (lacks_deals && has_working_source(newest, piece_id))
+      WEIR_TRY(const bool has_source, has_working_source(newest, piece_id));
+      if (lacks_deals && has_source)
         t.say(event_kind::piece_problem, piece_id.text(), {},
               {records::fact("message", outcome->error().message), records::fact("member", follower)});
       return t;

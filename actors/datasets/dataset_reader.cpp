@@ -232,7 +232,8 @@ struct reader_state {
       WEIR_AWAIT_RESULT(auto data, read_from_providers(r));
       if (data || !parts.supplier || !r->only_provider.empty() || r->from == read_from::provider)
         co_return data;
-      if (!has_car_source(*d.look(), r->piece))
+      WEIR_CO_TRY(const bool has_source, has_car_source(*d.look(), r->piece));
+      if (!has_source)
         co_return start_restore(*r, data.error());
       for (const auto& source : plans.traffic.sources(r->piece))
         r->failed.insert(source.provider);

@@ -43,10 +43,10 @@ bool is_renewed_by_replication(const records::reader& state, const deal& x) {
 }
 
 /// Whether it is a CAR of a data set's files that a replication keeps with providers. The index stays on the node.
-bool is_replicated_car(const records::reader& state, const content& c) {
+result<bool> is_replicated_car(const records::reader& state, const content& c) {
   if (c.copies == 0 || !c.terms.round.starts_with(datasets::replication_round))
     return false;
-  const auto mark = datasets::managed_content(state, c.id).value_or({});
+  WEIR_TRY(const auto mark, datasets::managed_content(state, c.id));
   return mark && !mark->is_index;
 }
 
@@ -85,7 +85,8 @@ private:
     if (is_needed)
       return repair::count_copies(deals, now_).ends_unpaid() ? status{} : add_local_file(p, size);
     WEIR_TRY(const bool lacks_deals, wants_deals(state_, p, policy_.deals, now_));
-    const bool is_upkeep = !datasets::has_car_source(state_, p.cid);
+    WEIR_TRY(const bool has_source, datasets::has_car_source(state_, p.cid));
+    const bool is_upkeep = !has_source;
     WEIR_TRY(const bool is_downloaded, datasets::is_downloaded_car(state_, p.cid));
     if (std::error_code code; is_downloaded && !lacks_deals)
       found_.downloaded.push_back({p.cid, size, std::filesystem::last_write_time(shelf_.path_for(p), code)});
@@ -203,11 +204,13 @@ private:
     if (is_held)
       return {};
     bool is_safe = true, has_new_versions = false;
-    const auto wants_copies = [&](const content_set& set, std::uint32_t part) {
+    const auto wants_copies = [&](const content_set& set, std::uint32_t part) -> result<bool> {
       const auto& c = set.sample;
-      if (awaits_first_copies(c) && is_reused_part(state_, c, part).value_or(false))
+      WEIR_TRY(const bool is_reused, awaits_first_copies(c) ? is_reused_part(state_, c, part) : false);
+      if (is_reused)
         return has_new_versions = true;
-      if (is_replicated_car(state_, c)) {
+      WEIR_TRY(const bool is_car, is_replicated_car(state_, c));
+      if (is_car) {
         is_safe = is_safe && verdict_of(c) == data_verdict::safe;
         return c.state != content_state::failed;
       }
@@ -222,17 +225,18 @@ private:
     if (!can_leave || (!is_safe && has_blocking_problem(p, now_)))
       return {};
     found_.outlook.offloadable += size;
-    if (std::error_code code; is_safe || can_leave_early(p))
+    WEIR_TRY(const bool is_ready, is_safe ? true : can_leave_early(p));
+    if (std::error_code code; is_ready)
       (is_safe ? found_.safe : found_.early)
           .push_back({p.cid, size, std::filesystem::last_write_time(shelf_.path_for(p), code)});
     return {};
   }
 
-  bool can_leave_early(const piece& p) const {
+  result<bool> can_leave_early(const piece& p) const {
     const auto meets_rule = [this](const content_set& set, std::uint32_t) {
       return check_early_release(state_, set.sample, now_, first_check::pending).ok();
     };
-    return policy_.offloads_early && p.local && all_local_sets(state_, p.cid, meets_rule).value_or(false);
+    return policy_.offloads_early && p.local ? all_local_sets(state_, p.cid, meets_rule) : false;
   }
 
   result<std::uint64_t> min_size_of(const bucket& b) {
@@ -366,16 +370,16 @@ result<std::vector<upkeep_demand>> read_upkeep_demands(const records::reader& st
       end = std::max(end, x.end);
   }));
   std::vector<upkeep_demand> demands;
-  WEIR_CHECK(state.each<piece>([&](const stored<piece>& record) {
-    const auto& p = record.value;
-    const auto end = ends.find(p.cid);
-    if (p.state == piece_state::retired || end == ends.end())
-      return;
-    const bool is_renewed = p.copies != 0 || replicated.contains(p.cid);
-    const bool is_fetched = (!p.local || (offloads && is_renewed)) && !datasets::has_car_source(state, p.cid);
-    demands.push_back({is_fetched ? room_to_fetch(p) : 0, transfer_size_of(p) * (p.copies + (is_fetched ? 1 : 0)),
-                       is_renewed ? end->second : no_epoch});
-  }));
+  for (const auto& [id, end] : ends) {
+    WEIR_TRY(const auto record, state.find<piece>(id));
+    if (!record || record->value.state == piece_state::retired)
+      continue;
+    const auto& p = record->value;
+    const bool is_renewed = p.copies != 0 || replicated.contains(id);
+    WEIR_TRY(const bool is_at_hand, !p.local || (offloads && is_renewed) ? datasets::has_car_source(state, id) : true);
+    demands.push_back({is_at_hand ? 0 : room_to_fetch(p), transfer_size_of(p) * (p.copies + (is_at_hand ? 0 : 1)),
+                       is_renewed ? end : no_epoch});
+  }
   return demands;
 }
 

@@ -73,8 +73,19 @@ private:
     if (!monitor_)
       return;
     tally_.apply(t);
+    if (!tally_.failed_read() && !std::exchange(is_recount_due_, true))
+      mark("totals");
     publish_totals();
     monitor_->on_transaction(t);
+  }
+
+  /// Counts again after a failed read. While that keeps failing, so does this service, which is a condition.
+  task<nothing> reconcile(const std::string& /* key */) override {
+    WEIR_CHECK(load_tally(tally_, env().records(), now()));
+    WEIR_CHECK(tally_.failed_read());
+    is_recount_due_ = false;
+    publish_totals();
+    return nothing{};
   }
 
   void publish_totals() const {
@@ -148,6 +159,7 @@ private:
   health_options options_;
   std::weak_ptr<piece_shelf> shelf_;
   tally tally_;
+  bool is_recount_due_ = false;
   status loaded_; ///< the two below exist once this is no error
   std::optional<condition_monitor> monitor_;
   std::optional<signals> signals_;

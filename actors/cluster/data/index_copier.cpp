@@ -42,7 +42,8 @@ private:
       return to_result(state->each<piece>([this](const stored<piece>& p) { mark(p.value.cid.text()); }));
     const auto id = cid_of(key);
     WEIR_TRY(const auto known, state->find<piece>(id));
-    if (!known || block_index{env().commits.records}.contains(id) || datasets::is_unindexed_piece(*state, id))
+    WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(*state, id));
+    if (!known || block_index{env().commits.records}.contains(id) || is_unindexed)
       return nothing{};
     return copy(id);
   }

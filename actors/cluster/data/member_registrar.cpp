@@ -17,16 +17,13 @@ namespace {
 
 /// What this member has without an object. Any thread may use it.
 struct unregistered_copies {
-  bool has_blocks(const records::reader& state, const content_id& id) const {
-    return !is_replicated(state, object_of_content(state, id)) && shelf->ledger().holds_anything(id);
-  }
-
   /// The evictor releases the blocks of a content that is not local. A holder without a record is a pin or an upload.
-  bool has_local_content(const records::reader& state, const content_id& id) const {
-    if (!has_blocks(state, id))
+  result<bool> has_local_content(const records::reader& state, const content_id& id) const {
+    WEIR_TRY(const bool has_object, is_content_replicated(state, id));
+    if (has_object || !shelf->ledger().holds_anything(id))
       return false;
-    const auto c = state.find<content>(id);
-    return !c || (*c && (*c)->value.local);
+    WEIR_TRY(const auto c, state.find<content>(id));
+    return c && c->value.local;
   }
 
   bool has_piece(const records::reader& state, const piece& p) const {
@@ -47,7 +44,8 @@ struct unregistered_copies {
       WEIR_TRY(holder, shelf->ledger().next_holder(holder));
       if (holder.value.empty())
         break;
-      if (has_local_content(*state, holder))
+      WEIR_TRY(const bool is_unregistered, has_local_content(*state, holder));
+      if (is_unregistered)
         found.insert(content_object(holder));
     }
     return found;
@@ -157,7 +155,8 @@ private:
     const bool adds_no_copy = e.kind == event_kind::content_stored || e.kind == event_kind::content_packed;
     if (!set && !adds_no_copy)
       mark(scan_key); // its members are in other groups by now
-    if (!set || !set->sample.local || (adds_no_copy && is_replicated(state, object_of_content(state, set->sample.id))))
+    WEIR_TRY(const bool has_object, set&& adds_no_copy ? is_content_replicated(state, set->sample.id) : false);
+    if (!set || !set->sample.local || has_object)
       return {};
     WEIR_TRY(const auto ids, records::member_ids(state, *set));
     for (const auto& id : ids)
@@ -180,7 +179,10 @@ private:
   }
 
   void consider(const records::reader& state, const content_id& id) {
-    if (copies_.has_local_content(state, id))
+    const auto is_unregistered = copies_.has_local_content(state, id);
+    if (!is_unregistered)
+      mark(scan_key); // the scan reads it again, and fails
+    else if (*is_unregistered)
       add(content_object(id));
   }
 

@@ -125,7 +125,8 @@ struct car_padder {
     padded.state = piece_state::built;
     padded.awaits_approval = false;
     padded.problem = {};
-    if (!padded.local && has_car_source(*state, id))
+    WEIR_TRY(const bool has_source, has_car_source(*state, id));
+    if (!padded.local && has_source)
       return padded;
     claim = shelf->claim(padded.cid);
     const auto file = unfinished_car_path(*shelf);

@@ -166,7 +166,8 @@ private:
   /// A stored CAR can be offloaded before its export. The claim keeps its file, and the export reports a failure.
   task<std::shared_ptr<const void>> restore_if_offloaded(cid id) {
     const auto p = newest()->get<piece>(id);
-    if (!p || p->value.local || has_car_source(*newest(), id))
+    WEIR_CO_TRY(const bool has_source, has_car_source(*newest(), id));
+    if (!p || p->value.local || has_source)
       co_return std::shared_ptr<const void>{};
     WEIR_AWAIT(auto claim, run_blocking(pool_lane::transfer, [shelf = shelf_, id] {
                  return result<std::shared_ptr<const void>>{shelf->claim(id)};

@@ -40,8 +40,8 @@ result<bool> url_checker::is_own(const result<url_response>& response) const {
 task<nothing> url_checker::examine_prefix(replication r) {
   if (!backends_->probe_url || r.url_prefix.empty() || r.single_deal || replications_[r.id].is_own_prefix.has_value())
     co_return nothing{};
-  bool is_ours =
-      std::ranges::count(members_with_own_url(*owner_.newest()), r.url_prefix, &cluster::member::piece_url) > 0;
+  WEIR_CO_TRY(const auto servers, members_with_own_url(*owner_.newest()));
+  bool is_ours = std::ranges::count(servers, r.url_prefix, &cluster::member::piece_url) > 0;
   if (!is_ours) {
     WEIR_AWAIT_RESULT(const auto response, probe(r, r.url_prefix, r.url_prefix + listener_tag_path));
     WEIR_CO_TRY(is_ours, is_own(response));
@@ -63,8 +63,11 @@ void url_checker::watch(const replication& r, const deal& d) {
       return;
     made.size = *size;
   } else {
-    url = piece_base_url(*state, d);
-    made.server = url = url.empty() ? backends_->pieces_url : url;
+    const auto base = piece_base_url(*state, d);
+    owner_.report_outcome("reading the server of a deal", to_status(base));
+    if (!base)
+      return;
+    made.server = url = base->empty() ? backends_->pieces_url : *base;
   }
   if (url.empty())
     return;

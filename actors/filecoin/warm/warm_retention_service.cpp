@@ -135,7 +135,8 @@ private:
       if (!object.value.allocations.empty())
         return cluster::verify_copies(self(), *env().cluster, object.value, object.value.allocations).map(as_file);
     }
-    if (!datasets::has_car_source(*newest(), p.cid))
+    WEIR_TRY(const bool has_source, datasets::has_car_source(*newest(), p.cid));
+    if (!has_source)
       return fail(errc::not_found, "The piece has no local copy and no source.");
     const auto origin_of = [file = shelf_->path_for(p).string()](const supplied_car& car) {
       return car.path == file ? local_copy::file : local_copy::source;

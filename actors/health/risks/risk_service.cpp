@@ -76,7 +76,7 @@ result<bool> depends_on_source(const records::reader& state, const cid& piece_id
   if (!has_failed && p->value.state != piece_state::degraded)
     return false;
   WEIR_TRY(const bool has_no_deal, is_with_nobody(state, piece_id));
-  return has_no_deal && datasets::has_car_source(state, piece_id);
+  return has_no_deal ? datasets::has_car_source(state, piece_id) : false;
 }
 
 class risk_service final : public service {
@@ -242,7 +242,8 @@ private:
       return {};
     }
     const auto [last, is_first] = source_reads_.try_emplace(piece_id, current_epoch());
-    const bool has_failed = !datasets::has_working_source(*newest(), piece_id);
+    WEIR_TRY(const bool works, datasets::has_working_source(*newest(), piece_id));
+    const bool has_failed = !works;
     WEIR_TRY(const auto deals, deals_of_piece(*newest(), piece_id));
     const bool repeats = has_failed || repair::count_copies(deals, current_epoch()).ends_unpaid();
     const auto interval = has_failed ? source_retry : unpaid_source_interval;

@@ -210,7 +210,7 @@ std::optional<tally::counted_content> tally::find_counted(const std::string& id)
     if (const auto found = kept->find(id); found != kept->end())
       return as_member(found->second);
   const auto* source = records_now();
-  const auto row = source != nullptr ? source->find_raw(table_id::contents, id).value_or({}) : std::nullopt;
+  const auto row = source != nullptr ? checked(source->find_raw(table_id::contents, id)) : std::nullopt;
   const auto record = row ? records::decode_content_row(id, row->value) : fail(errc::not_found);
   if (!record)
     return std::nullopt;

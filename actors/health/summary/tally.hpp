@@ -53,6 +53,9 @@ public:
   /// Needs `load_with_flow`. The next transaction; older ones than what was loaded are ignored.
   /// It takes a transaction as it is stored, without the expansion of groups.
   void apply(const committed& t);
+  /// The first read of the records that has failed since the last load. The totals may then be wrong, and no checkpoint
+  /// is written.
+  const status& failed_read() const { return failed_read_; }
   /// Writes a checkpoint unless the store is small, so that the next start has no journal to apply.
   void prepare_stop();
 
@@ -132,6 +135,13 @@ private:
 
   // tally_groups.cpp
   const records::reader* records_now();
+  /// Returns the value, or notes the failure for `failed_read`.
+  template <class T>
+  T checked(result<T> read) {
+    if (!read && failed_read_)
+      failed_read_ = read.error();
+    return read ? *std::move(read) : T{};
+  }
   /// Remembers the group without counting it.
   group_entry& load_group(const records::content_set& set);
   void put_group(const mutation& m);
@@ -199,6 +209,7 @@ private:
   std::deque<step> steps_;
   std::map<std::string_view, std::uint64_t> event_counts_;
   std::unordered_set<std::string> running_jobs_; ///< bounded by what the schedulers run at once
+  status failed_read_;
 };
 
 } // namespace weir::health

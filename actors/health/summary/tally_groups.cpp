@@ -78,7 +78,7 @@ void tally::finish_groups() {
     records::content_set set;
     set.sample.group = id;
     if (const auto* state = records_now()) {
-      for (const auto& example : records::members_of(*state, set, 1).value_or({})) {
+      for (const auto& example : checked(records::members_of(*state, set, 1))) {
         issue.subject = example.value.id.value;
         issue.name = example.value.name;
       }
@@ -105,7 +105,7 @@ void tally::uncount_placement(const mutation& m) {
   if (const auto group = groups_.find(known->entry.group); group != groups_.end())
     piece = std::get<1>(*key) == 0 ? group->second.piece : cid{};
   else if (const auto* state = records_now())
-    piece = state->get<placement>(*key).value_or({}).value.piece;
+    piece = checked(state->find<placement>(*key)).value_or(stored<placement>{}).value.piece;
   if (!piece.empty())
     deals_.count_places(piece, known->entry.owner, -1);
 }

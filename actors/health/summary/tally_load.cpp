@@ -170,7 +170,7 @@ void tally::save_checkpoint(std::uint64_t min_contents) {
   for (const auto& [state, number] : contents_by_state())
     contents += number;
   has_checkpoint_ = has_checkpoint_ || contents - contents_.size() >= min_contents;
-  if (!has_checkpoint_ || store_ == nullptr)
+  if (!has_checkpoint_ || store_ == nullptr || !failed_read_)
     return;
   checkpoint saved{at_, now_};
   for (const auto& [id, entry] : contents_) {

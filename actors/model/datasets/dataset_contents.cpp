@@ -27,14 +27,15 @@ status check_not_managed(const records::reader& state, const content_id& id, std
   return fail(errc::precondition, "The content belongs to a data set. " + std::string{instead}, mark->dataset);
 }
 
-bool is_unindexed_piece(const records::reader& state, const cid& piece_id) {
+result<bool> is_unindexed_piece(const records::reader& state, const cid& piece_id) {
   bool unindexed = false;
   const auto visit = [&](const records::content_set& set) -> result<bool> {
-    const auto mark = managed_content(state, set.sample.id).value_or({});
+    WEIR_TRY(const auto mark, managed_content(state, set.sample.id));
     unindexed = mark && !mark->is_index;
     return unindexed;
   };
-  return records::each_set_of_piece(state, piece_id, visit) && unindexed;
+  WEIR_CHECK(records::each_set_of_piece(state, piece_id, visit));
+  return unindexed;
 }
 
 content_id content_id_for(const std::string& dataset_id, const cid& stored) {
@@ -163,8 +164,9 @@ result<std::vector<dataset_content>> sources_of_piece(const records::reader& sta
   return found;
 }
 
-bool has_car_source(const records::reader& state, const cid& piece_id) {
-  return !sources_of_piece(state, piece_id).value_or({}).empty();
+result<bool> has_car_source(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto sources, sources_of_piece(state, piece_id));
+  return !sources.empty();
 }
 
 } // namespace weir::datasets

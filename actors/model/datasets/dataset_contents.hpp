@@ -14,7 +14,7 @@ result<std::optional<dataset_content>> managed_content(const records::reader& st
 /// errc::precondition for a managed content. `instead` says what to do.
 status check_not_managed(const records::reader& state, const content_id& id, std::string_view instead);
 /// Whether the piece holds only CARs of data sets, so that its blocks must not be indexed.
-bool is_unindexed_piece(const records::reader& state, const cid& piece_id);
+result<bool> is_unindexed_piece(const records::reader& state, const cid& piece_id);
 
 /// A CAR whose file is in the folder of pieces.
 struct stored_car {
@@ -53,6 +53,6 @@ result<placement> find_car(const records::reader& state, const std::string& data
 /// The marks of the contents that can produce the piece.
 result<std::vector<dataset_content>> sources_of_piece(const records::reader& state, const cid& piece_id);
 /// Whether `supply_car` has a source for the piece.
-bool has_car_source(const records::reader& state, const cid& piece_id);
+result<bool> has_car_source(const records::reader& state, const cid& piece_id);
 
 } // namespace weir::datasets

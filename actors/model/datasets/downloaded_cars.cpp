@@ -10,19 +10,28 @@
 
 namespace weir::datasets {
 
-bool is_generated_car(const records::reader& state, const cid& piece_id) {
-  return std::ranges::any_of(sources_of_piece(state, piece_id).value_or({}), [&state](const dataset_content& mark) {
-    return state.get<dataset_publication>(mark.dataset).ok();
-  });
+result<bool> is_generated_car(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto sources, sources_of_piece(state, piece_id));
+  for (const auto& mark : sources) {
+    WEIR_TRY(const auto publication, state.find<dataset_publication>(mark.dataset));
+    if (publication)
+      return true;
+  }
+  return false;
 }
 
-bool can_generate_here(const cluster::cluster_context* cluster, const records::reader& state, const cid& piece_id) {
+result<bool> can_generate_here(const cluster::cluster_context* cluster, const records::reader& state,
+                               const cid& piece_id) {
   const auto is_seen = [cluster](const dataset_content& mark) {
     return cluster == nullptr
            || cluster::source_access_of(*cluster, cluster->self, mark.dataset) != cluster::source_access::missing;
   };
-  return is_generated_car(state, piece_id) && has_working_source(state, piece_id)
-         && std::ranges::any_of(sources_of_piece(state, piece_id).value_or({}), is_seen);
+  WEIR_TRY(const bool is_generated, is_generated_car(state, piece_id));
+  if (!is_generated)
+    return false;
+  WEIR_TRY(const bool works, has_working_source(state, piece_id));
+  WEIR_TRY(const auto sources, sources_of_piece(state, piece_id));
+  return works && std::ranges::any_of(sources, is_seen);
 }
 
 bool has_downloaded(const deal& d) {
@@ -31,12 +40,16 @@ bool has_downloaded(const deal& d) {
              || (d.state == deal_state::proposed && d.bytes_served >= d.transfer_size()));
 }
 
-bool needs_piece_file(const records::reader& state, const deal& d) {
-  return awaits_bytes(d) && !(has_downloaded(d) && is_generated_car(state, d.piece));
+result<bool> needs_piece_file(const records::reader& state, const deal& d) {
+  if (!awaits_bytes(d) || !has_downloaded(d))
+    return awaits_bytes(d);
+  WEIR_TRY(const bool is_generated, is_generated_car(state, d.piece));
+  return !is_generated;
 }
 
 result<bool> is_downloaded_car(const records::reader& state, const cid& piece_id) {
-  if (!is_generated_car(state, piece_id))
+  WEIR_TRY(const bool is_generated, is_generated_car(state, piece_id));
+  if (!is_generated)
     return false;
   WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
   std::erase_if(deals, [](const deal& d) { return !is_good(d.state); });

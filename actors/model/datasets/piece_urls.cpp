@@ -8,8 +8,8 @@
 
 namespace weir::datasets {
 
-std::vector<cluster::member> members_with_own_url(const records::reader& state) {
-  const auto members = state.list<cluster::member>().value_or({});
+result<std::vector<cluster::member>> members_with_own_url(const records::reader& state) {
+  WEIR_TRY(const auto members, state.list<cluster::member>());
   const auto url_of = [](const stored<cluster::member>& m) { return cluster::value_of(m.value.urls, public_url_name); };
   std::vector<cluster::member> found;
   for (const auto& m : members)
@@ -18,27 +18,29 @@ std::vector<cluster::member> members_with_own_url(const records::reader& state) 
   return found;
 }
 
-bool has_other_servers(const cluster::cluster_context* cluster, const records::reader& state) {
-  return cluster != nullptr && std::ranges::any_of(members_with_own_url(state), [cluster](const cluster::member& m) {
-           return m.id != cluster->self;
-         });
+result<bool> has_other_servers(const cluster::cluster_context* cluster, const records::reader& state) {
+  if (cluster == nullptr)
+    return false;
+  WEIR_TRY(const auto members, members_with_own_url(state));
+  return std::ranges::any_of(members, [cluster](const cluster::member& m) { return m.id != cluster->self; });
 }
 
-std::optional<cluster::member> server_of(const records::reader& state, const deal& d) {
+result<std::optional<cluster::member>> server_of(const records::reader& state, const deal& d) {
   if (replication_of(d.round).empty())
-    return std::nullopt;
-  const auto claim = state.get<cluster::transfer_claim>(d.uuid);
+    return std::optional<cluster::member>{};
+  WEIR_TRY(const auto claim, state.find<cluster::transfer_claim>(d.uuid));
   if (!claim || claim->value.members.empty())
-    return std::nullopt;
-  const auto members = members_with_own_url(state);
+    return std::optional<cluster::member>{};
+  WEIR_TRY(const auto members, members_with_own_url(state));
   const auto found = std::ranges::find(members, claim->value.members.front(), &cluster::member::id);
   return found == members.end() ? std::nullopt : std::optional{*found};
 }
 
-std::string piece_base_url(const records::reader& state, const deal& d) {
-  if (const auto server = server_of(state, d))
+result<std::string> piece_base_url(const records::reader& state, const deal& d) {
+  WEIR_TRY(const auto server, server_of(state, d));
+  if (server)
     return server->piece_url;
-  const auto r = state.get<replication>(replication_of(d.round));
+  WEIR_TRY(const auto r, state.find<replication>(replication_of(d.round)));
   return r ? r->value.own_url : std::string{};
 }
 

@@ -10,14 +10,14 @@ namespace weir::datasets {
 inline constexpr const char* public_url_name = "public";
 
 /// The core members whose --public-url no other member has. Members that share one are behind a load balancer.
-std::vector<cluster::member> members_with_own_url(const records::reader& state);
+result<std::vector<cluster::member>> members_with_own_url(const records::reader& state);
 /// Whether a member other than this one has its own URL. False on a node that is alone.
-bool has_other_servers(const cluster::cluster_context* cluster, const records::reader& state);
+result<bool> has_other_servers(const cluster::cluster_context* cluster, const records::reader& state);
 /// The member that was chosen to serve a deal of a replication, until the deal is published.
-std::optional<cluster::member> server_of(const records::reader& state, const deal& d);
+result<std::optional<cluster::member>> server_of(const records::reader& state, const deal& d);
 
 /// The URL of the pieces listener from which the deal is downloaded. Empty means the leader's --public-url.
-std::string piece_base_url(const records::reader& state, const deal& d);
+result<std::string> piece_base_url(const records::reader& state, const deal& d);
 inline error no_public_url() {
   return fail(errc::no_network, "Providers cannot download from this node, so no deal is proposed. Set --public-url to "
                                 "the URL at which they reach the --pieces listener.");

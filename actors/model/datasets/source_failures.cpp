@@ -25,8 +25,9 @@ std::string describe_source_error(const error& why, const cid& piece_id) {
 
 } // namespace
 
-bool has_working_source(const records::reader& state, const cid& piece_id) {
-  return has_car_source(state, piece_id) && !state.get<source_failure>(piece_id);
+result<bool> has_working_source(const records::reader& state, const cid& piece_id) {
+  WEIR_TRY(const auto failure, state.find<source_failure>(piece_id));
+  return failure ? false : has_car_source(state, piece_id);
 }
 
 bool is_damaged_for_good(const records::reader& state, const cid& piece_id) {

@@ -18,7 +18,7 @@ struct source_failure {
 };
 
 /// Whether the CAR has a source, and the last read of that source did not fail.
-bool has_working_source(const records::reader& state, const cid& piece_id);
+result<bool> has_working_source(const records::reader& state, const cid& piece_id);
 
 /// Whether the last attempt to replace the CAR's damaged local file from its source failed.
 bool is_damaged_for_good(const records::reader& state, const cid& piece_id);

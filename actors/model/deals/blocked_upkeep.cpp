@@ -17,7 +17,10 @@ namespace {
 constexpr epoch_delta max_time_without_provider = 3 * epochs_per_day;
 
 result<bool> may_be_fetched_for_paid_deals(const records::reader& state, const piece& p, epoch now) {
-  if (p.local || p.state == piece_state::retired || datasets::has_car_source(state, p.cid))
+  if (p.local || p.state == piece_state::retired)
+    return false;
+  WEIR_TRY(const bool has_source, datasets::has_car_source(state, p.cid));
+  if (has_source)
     return false;
   WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
   WEIR_TRY(const bool is_blocked, is_upkeep_blocked(state, p, deals, true, now));

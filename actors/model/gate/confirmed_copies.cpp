@@ -39,7 +39,7 @@ result<confirmation> confirmed_copies(const domain& env, const records::reader& 
   confirmation found;
   std::set<address> sound, confirmed;
   for (auto& d : deals) {
-    const bool needs_no_check = !d.keep_unsealed && datasets::has_car_source(state, piece_id);
+    WEIR_TRY(const bool needs_no_check, d.keep_unsealed ? false : datasets::has_car_source(state, piece_id));
     if (!grade(d, now).counts(need.from, needs_no_check ? usual_for_sealed : doubt::no_recent_check)
         || (need.admits && !need.admits(d)))
       continue;

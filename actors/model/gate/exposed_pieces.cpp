@@ -19,10 +19,11 @@ result<bool> is_exposed_piece(const cluster_context& cluster, const records::rea
   WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
   if (std::ranges::any_of(deals, [](const deal& d) { return is_good(d.state) && !awaits_bytes(d); }))
     return false;
-  const auto has_other_copy = [&](const content_set& set, std::uint32_t) {
+  const auto has_other_copy = [&](const content_set& set, std::uint32_t) -> result<bool> {
     const auto& c = set.sample;
-    return c.state > content_state::degraded || (c.terms.own && !p.local) // such as a CAR that is not stored
-           || is_replicated(state, object_of_content(state, c.id));
+    if (c.state > content_state::degraded || (c.terms.own && !p.local)) // such as a CAR that is not stored
+      return true;
+    return is_content_replicated(state, c.id);
   };
   WEIR_TRY(const bool is_covered, each_placed_set(state, p.cid, has_other_copy));
   return !is_covered;

@@ -108,9 +108,10 @@ struct rolling {
   }
 
   /// A replicated CAR that was never here is lost only if its deals have ended and it has no source.
-  bool is_elsewhere(const content& c, const cid& piece_id) const {
-    return !datasets::replication_of(c.terms.round).empty()
-           && (c.state != content_state::degraded || datasets::has_working_source(state, piece_id));
+  result<bool> is_elsewhere(const content& c, const cid& piece_id) const {
+    if (datasets::replication_of(c.terms.round).empty())
+      return false;
+    return c.state != content_state::degraded ? true : datasets::has_working_source(state, piece_id);
   }
 
   /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
@@ -135,8 +136,9 @@ struct rolling {
     auto t = tally(deals);
     // Without a deal, the intact contents of a damaged piece are packed again, and so leave it.
     const bool is_here = p.value.local && p.value.problem.code != errc::corrupt;
-    const bool is_sent =
-        std::ranges::any_of(deals, datasets::has_downloaded) && datasets::is_generated_car(state, piece_id);
+    WEIR_TRY(const bool is_sent, std::ranges::any_of(deals, datasets::has_downloaded)
+                                     ? datasets::is_generated_car(state, piece_id)
+                                     : false);
     return with_copy[piece_id] = is_here || is_sent || t.published + t.written_off_deals > 0;
   }
 
@@ -146,7 +148,8 @@ struct rolling {
     if (!mark || places.parts.empty())
       return false;
     WEIR_TRY(const auto set, state.find<dataset>(mark->dataset));
-    if (!set || datasets::has_working_source(state, places.parts[0].piece))
+    WEIR_TRY(const bool has_source, datasets::has_working_source(state, places.parts[0].piece));
+    if (!set || has_source)
       return false;
     WEIR_TRY(const bool is_replaced, datasets::is_replaced_content(state, c));
     return !is_replaced;
@@ -166,7 +169,8 @@ struct rolling {
     for (auto& at : places.readable()) {
       WEIR_TRY(const bool held, has_source(at.piece));
       WEIR_TRY(const bool is_in_old, !held && has_old_place(places, at) ? has_source(places.old->piece) : false);
-      missing = missing || (!held && !is_in_old && (only_in_piece || !is_elsewhere(c, at.piece)));
+      WEIR_TRY(const bool counts_as_held, !held ? is_elsewhere(c, at.piece) : false);
+      missing = missing || (!held && !is_in_old && (only_in_piece || !counts_as_held));
     }
     if (!missing)
       return false;

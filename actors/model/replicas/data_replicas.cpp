@@ -26,8 +26,9 @@ result<object_id> find_object_of_content(const records::reader& state, const con
   return batched ? batched->value.object : content_object(id);
 }
 
-object_id object_of_content(const records::reader& state, const content_id& id) {
-  return find_object_of_content(state, id).value_or({});
+result<bool> is_content_replicated(const records::reader& state, const content_id& id) {
+  WEIR_TRY(const auto object, find_object_of_content(state, id));
+  return is_replicated(state, object);
 }
 
 bool is_replicated(const records::reader& state, const object_id& id) {

@@ -12,8 +12,8 @@ namespace weir::cluster {
 
 /// The object that replicates the content's blocks, if any does: its batch, or else `content_object`.
 result<object_id> find_object_of_content(const records::reader& state, const content_id& id);
-/// The same. If the records cannot be read, it is the empty id, which counts as replicated and has no holders.
-object_id object_of_content(const records::reader& state, const content_id& id);
+/// Whether that object is replicated.
+result<bool> is_content_replicated(const records::reader& state, const content_id& id);
 
 bool is_replicated(const records::reader& state, const object_id& id);
 result<bool> is_holder(const cluster_context& cluster, const records::reader& state, const object_id& id);

@@ -26,9 +26,11 @@ result<bool> may_need_sources(const records::reader& state, const owner_id& owne
   return may_need;
 }
 
-bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now) {
-  return p.state != piece_state::retired && count_copies(deals, now).ends_unpaid()
-         && !datasets::has_working_source(state, p.cid);
+result<bool> needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now) {
+  if (p.state == piece_state::retired || !count_copies(deals, now).ends_unpaid())
+    return false;
+  WEIR_TRY(const bool has_source, datasets::has_working_source(state, p.cid));
+  return !has_source;
 }
 
 } // namespace weir::repair

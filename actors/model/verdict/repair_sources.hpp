@@ -11,6 +11,6 @@ result<bool> needs_source(const records::reader& state, const content& c);
 result<bool> may_need_sources(const records::reader& state, const owner_id& owner, std::uint64_t max_sets);
 
 /// Whether the piece needs an intact local file, as its last readable copies end unpaid. `deals` are all its deals.
-bool needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now);
+result<bool> needs_fetching_back(const records::reader& state, const piece& p, std::span<const deal> deals, epoch now);
 
 } // namespace weir::repair

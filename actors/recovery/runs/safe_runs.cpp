@@ -30,12 +30,6 @@ std::string missing_copies_text(std::uint32_t missing, std::uint32_t wanted) {
   return text;
 }
 
-bool is_of_earlier_history(const catalog_survey& survey, const catalog_part& part) {
-  return std::ranges::any_of(survey.state->value.forks, [&part](const fork_point& fork) {
-    return fork.lineage == part.lineage && part.through <= fork.through;
-  });
-}
-
 } // namespace
 
 void run_safety::describe(schema::builder& f) {
@@ -110,7 +104,7 @@ result<std::vector<run_judge::unsafe_share>> run_judge::find_unsafe_shares(const
 std::vector<sync_run> run_judge::runs_in_catalog(const std::vector<candidate>& candidates,
                                                  const part_chain& chain) const {
   const auto& survey = catalog_.survey;
-  const bool is_inherited = !chain.empty() && is_of_earlier_history(survey, chain.back().part);
+  const bool is_inherited = !chain.empty() && survey.state->value.inherits(chain.back().part);
   std::map<std::uint64_t, unix_ms> first_ends;
   for (const auto& each : candidates)
     first_ends[first_equal_run(each.run)] = each.run.ended;
@@ -127,7 +121,7 @@ std::vector<sync_run> run_judge::runs_in_catalog(const std::vector<candidate>& c
 result<part_chain> run_judge::chain_with_adopted_parts() {
   auto survey = catalog_.survey;
   for (auto& p : survey.parts) {
-    if (p.is_retrievable || p.read_problem.any() || !is_of_earlier_history(survey, p.part))
+    if (p.is_retrievable || p.read_problem.any() || !survey.state->value.inherits(p.part))
       continue;
     WEIR_TRY(const auto copies, added_.of_piece(p.piece));
     p.is_retrievable = copies.readable > 0;

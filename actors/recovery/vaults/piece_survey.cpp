@@ -31,7 +31,8 @@ bool survey_file(const piece& p, const stored_piece* known, const listed_piece* 
 }
 
 status survey_missing(const records::reader& state, const piece& p, const vault& in, piece_survey& survey) {
-  if ((!p.encrypted && !in.allows_plain) || datasets::is_unindexed_piece(state, p.cid)) {
+  WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(state, p.cid));
+  if ((!p.encrypted && !in.allows_plain) || is_unindexed) {
     ++survey.totals.left_out;
     return {};
   }

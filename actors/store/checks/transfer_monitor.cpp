@@ -119,7 +119,10 @@ struct transfer_monitor_state {
       if (const auto x = state->get<deal>(deal_uuid{e.subject}))
         update(x->value, false);
     } else if (!fact_of(e, "onlyCopy").empty()) {
-      for (const auto& x : deals_of_piece(*state, cid_of(e.subject)).value_or({}))
+      const auto deals = deals_of_piece(*state, cid_of(e.subject));
+      if (!deals)
+        return d.health().log_error("the downloads of a damaged piece cannot be ended", deals.error());
+      for (const auto& x : *deals)
         if (awaits_download(x)) {
           open.try_emplace(x.uuid, watched{x.bytes_served, x.bytes_served}).first->second.is_damaged = true;
           update(x, false);

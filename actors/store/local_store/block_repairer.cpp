@@ -154,8 +154,10 @@ bool block_repairer::restore_pieces(const std::vector<block_review::place>& dama
   bool has_begun = false;
   for (const auto& place : damaged) {
     const auto id = piece_named(place.file);
-    if (!id || !state->get<piece>(*id).value_or({}).value.local
-        || (is_rescued && pieces_.traffic().sources(*id).empty()))
+    if (!id || (is_rescued && pieces_.traffic().sources(*id).empty()))
+      continue;
+    // After a failed read the restore reads the record again, and fails.
+    if (const auto p = state->find<piece>(*id); p && *p && !(*p)->value.local)
       continue;
     if (parts_.shelf->known_good(*id) == true)
       parts_.shelf->note_good(*id, std::nullopt);

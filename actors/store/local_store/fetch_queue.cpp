@@ -36,18 +36,20 @@ bool fits_if_unpaid(std::uint64_t size, std::uint64_t taken, std::uint64_t room,
 
 } // namespace
 
-void fetch_queue::want(const restore_piece& request) {
+status fetch_queue::want(const restore_piece& request) {
+  WEIR_TRY(const auto found, parts_.newest()->find<piece>(request.piece));
   auto& entry = wanted_[request.piece];
   if (request.for_deals) {
     entry.for_deals = request.for_deals;
   } else {
-    const auto p = parts_.newest()->get<piece>(request.piece).value_or({}).value;
+    const auto p = found ? found->value : piece{};
     const auto as_replica = p.state == piece_state::built ? disk_use::packing : disk_use::copy; // it frees the blocks
     const auto use = request.is_replica ? as_replica : p.local ? disk_use::repair : disk_use::restore;
     entry.otherwise = std::min(use, entry.otherwise.value_or(use));
   }
   if (entry.waiter)
     wake();
+  return {};
 }
 
 task<nothing> fetch_queue::acquire(const piece& p) {

@@ -15,7 +15,7 @@ public:
   explicit fetch_queue(const store_parts& parts) : parts_{parts} {}
 
   /// Notes why the piece is wanted. Call it for each request, also for one that joins a restore.
-  void want(const restore_piece& request);
+  status want(const restore_piece& request);
   /// Ends when the piece may be fetched. errc::disk_full if no room will come. Unless the piece is wanted for deals, it
   /// fails with the error of disk_wait.hpp after ten minutes.
   task<nothing> acquire(const piece& p);

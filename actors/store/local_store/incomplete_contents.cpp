@@ -94,9 +94,9 @@ task<nothing> incomplete_contents::add_without_holder() {
   const auto find = [](const domain& d, piece_shelf&) -> result<std::vector<content_id>> {
     const auto state = d.look();
     std::vector<content_id> found;
-    WEIR_CHECK(each_waiting(*state, [&](const content& c) {
-      if (waits_for_packing(c) && !has_holes(c)
-          && cluster::has_no_holder(*state, cluster::object_of_content(*state, c.id)))
+    WEIR_CHECK(each_waiting(*state, [&](const content& c) -> status {
+      WEIR_TRY(const auto object, cluster::find_object_of_content(*state, c.id));
+      if (waits_for_packing(c) && !has_holes(c) && cluster::has_no_holder(*state, object))
         found.push_back(c.id);
       return status{};
     }));

@@ -41,10 +41,10 @@ result<std::vector<stored<content>>> piece_losses::losers(const records::reader&
       continue;
     WEIR_TRY(auto c, state.find<content>(std::get<1>(key)));
     WEIR_TRY(const auto at, state.get<placement>({std::get<1>(key), std::get<2>(key)}));
+    WEIR_TRY(const bool is_replicated, cluster::is_content_replicated(state, std::get<1>(key)));
     // A split content references its blocks while another part is offloaded, but has this part only in the file.
     if (c && c->value.local && c->value.state >= content_state::packed
-        && (at.value.parts > 1 || !shelf_->ledger().holds_anything(c->value.id))
-        && !cluster::is_replicated(state, cluster::object_of_content(state, c->value.id)))
+        && (at.value.parts > 1 || !shelf_->ledger().holds_anything(c->value.id)) && !is_replicated)
       found.push_back(*std::move(c));
   }
   return found;

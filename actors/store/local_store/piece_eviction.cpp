@@ -21,9 +21,9 @@ namespace weir {
 
 namespace {
 
-bool should_have_file(const cluster::cluster_context& cluster, const records::reader& state, const cid& id) {
-  const auto members = state.list<cluster::member>(2);
-  return (members && members->size() == 1) || is_holder(cluster, state, cluster::piece_object(id)).value_or(false);
+result<bool> should_have_file(const cluster::cluster_context& cluster, const records::reader& state, const cid& id) {
+  WEIR_TRY(const auto members, state.list<cluster::member>(2));
+  return members.size() == 1 ? true : is_holder(cluster, state, cluster::piece_object(id));
 }
 
 /// The leader fetches pieces that are allocated to other members in order to make deals.
@@ -79,9 +79,12 @@ result<bool> piece_eviction::shelve() const {
     shelf->note_recorded(id);
   if (!p || !p->value.local)
     return true;
-  if (!shelf->has_whole(p->value))
-    return d.cluster && !should_have_file(*d.cluster, *state, id);
-  if (datasets::is_unindexed_piece(*state, id))
+  if (!shelf->has_whole(p->value)) {
+    WEIR_TRY(const bool is_expected, d.cluster ? should_have_file(*d.cluster, *state, id) : true);
+    return !is_expected;
+  }
+  WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(*state, id));
+  if (is_unindexed)
     return true;
   const auto served = shelf->put_up(id);
   crash_point("piece.shelved");
@@ -123,7 +126,8 @@ result<transaction_builder> piece_eviction::mark_offloaded(const records::reader
   WEIR_TRY(const auto p, state.find<piece>(id));
   if (!p || !p->value.local)
     return t;
-  if (!also_if_sparse && has_local_contents(state, id).value_or(true)) {
+  WEIR_TRY(const bool is_in_use, also_if_sparse ? false : has_local_contents(state, id));
+  if (is_in_use) {
     if (d.held) // `is_held` stays, so that a sparse file is tried again
       d.held->set({"piece", id.text(), {}});
     return t;
@@ -153,7 +157,7 @@ bool piece_eviction::is_back() {
 result<std::optional<release_permit>> piece_eviction::prepare_deletion(const records::reader& state) {
   WEIR_TRY(const auto p, state.find<piece>(id));
   if (p && p->value.local) {
-    is_spare = d.cluster && may_drop_spare(d, state, p->value, policy).value_or(false);
+    WEIR_TRY(is_spare, d.cluster ? may_drop_spare(d, state, p->value, policy) : false);
     return std::optional<release_permit>{};
   }
   if (p && !shelf->has_file(id) && !shelf->blocks().pack_at(shelf->path_of(id))
@@ -169,9 +173,10 @@ result<std::optional<release_permit>> piece_eviction::prepare_deletion(const rec
     is_held = needs_download = true;
     decision.permit.reset();
   }
-  if (decision.permit && p && shelf->has_file(id) && !can_do_without(state))
-    decision.permit.reset();
-  return decision.permit;
+  if (!decision.permit || !p || !shelf->has_file(id))
+    return decision.permit;
+  WEIR_TRY(const bool is_read, is_being_read(d.commits.records, shelf->blocks(), id, on_read_end));
+  return !is_read && can_do_without(state) ? decision.permit : std::nullopt;
 }
 
 result<bool> piece_eviction::delete_file() {
@@ -188,10 +193,8 @@ result<bool> piece_eviction::delete_file() {
   return is_deleted;
 }
 
-/// Returns false while a read needs the file, or if a local content would lose blocks.
+/// Returns false if a local content would lose blocks.
 bool piece_eviction::can_do_without(const records::reader& state) {
-  if (is_being_read(d.commits.records, shelf->blocks(), id, on_read_end))
-    return false;
   const auto forgotten = forget_released_groups(d, state, id);
   const auto held = forgotten ? hold_local_contents(*shelf, state, id, [this] { return check_running(d); })
                               : result<bool>{forgotten.error()};

@@ -11,13 +11,14 @@ namespace weir {
 namespace {
 
 /// Returns the piece, and the pieces that have other parts of its contents.
-std::set<cid> with_sibling_pieces(const records::reader& state, const cid& piece_id) {
+result<std::set<cid>> with_sibling_pieces(const records::reader& state, const cid& piece_id) {
   std::set<cid> found{piece_id};
-  (void)each_loose_content(state, piece_id, {}, [&](const content_set& set, std::uint32_t) {
-    for (const auto& at : places_of(state, set.sample.id).value_or({}).parts)
+  WEIR_CHECK(each_loose_content(state, piece_id, {}, [&](const content_set& set, std::uint32_t) -> result<bool> {
+    WEIR_TRY(const auto places, places_of(state, set.sample.id));
+    for (const auto& at : places.parts)
       found.insert(at.piece);
     return true;
-  });
+  }));
   return found;
 }
 
@@ -31,16 +32,19 @@ result<bool> hold_local_contents(piece_shelf& shelf, const records::reader& stat
   });
 }
 
-bool is_being_read(const std::shared_ptr<records::record_store>& records, block_store& blocks, const cid& piece_id,
-                   std::function<void()> on_end) {
-  std::set<cid> pieces;
+result<bool> is_being_read(const std::shared_ptr<records::record_store>& records, block_store& blocks,
+                           const cid& piece_id, std::function<void()> on_end) {
+  result<std::set<cid>> pieces = std::set<cid>{}; // read when the first block is in any piece
   const auto is_in_pieces = [&](const cid& block) {
-    const auto places = block_index{records}.find(block).value_or({});
-    if (!places.empty() && pieces.empty())
+    const auto places = block_index{records}.find(block);
+    if (!places)
+      pieces = places.error();
+    else if (pieces && !places->empty() && pieces->empty())
       pieces = with_sibling_pieces(*records->snapshot(), piece_id);
-    return std::ranges::any_of(places, [&](const block_place& at) { return pieces.contains(at.piece); });
+    return !pieces || std::ranges::any_of(*places, [&](const block_place& at) { return pieces->contains(at.piece); });
   };
-  return blocks.leases().any(is_in_pieces, piece_id.text(), std::move(on_end));
+  const bool is_read = blocks.leases().any(is_in_pieces, piece_id.text(), std::move(on_end));
+  return pieces ? result<bool>{is_read} : pieces.error();
 }
 
 } // namespace weir

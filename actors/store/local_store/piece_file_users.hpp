@@ -10,7 +10,7 @@ result<bool> hold_local_contents(piece_shelf& shelf, const records::reader& stat
                                  const std::function<status()>& go_on);
 
 /// Returns whether an open read may still need the piece's file. If so, calls `on_end` when that read has ended.
-bool is_being_read(const std::shared_ptr<records::record_store>& records, block_store& blocks, const cid& piece_id,
-                   std::function<void()> on_end);
+result<bool> is_being_read(const std::shared_ptr<records::record_store>& records, block_store& blocks,
+                           const cid& piece_id, std::function<void()> on_end);
 
 } // namespace weir

@@ -37,12 +37,14 @@ result<std::set<cid>> former_pieces_of(const records::reader& state, const cid& 
   return found;
 }
 
-std::vector<std::string> other_holders_of(const domain& d, const cid& id) {
+result<std::vector<std::string>> other_holders_of(const domain& d, const cid& id) {
   std::vector<std::string> members;
-  if (d.cluster)
-    for (const auto& holder : holders_of(*d.cluster, *d.look(), cluster::piece_object(id)).value_or({}))
-      if (holder.id != d.cluster->self)
-        members.push_back(holder.id);
+  if (!d.cluster)
+    return members;
+  WEIR_TRY(const auto holders, holders_of(*d.cluster, *d.look(), cluster::piece_object(id)));
+  for (const auto& holder : holders)
+    if (holder.id != d.cluster->self)
+      members.push_back(holder.id);
   return members;
 }
 
@@ -62,7 +64,7 @@ provider_traffic& piece_restorer::traffic() {
 
 task<nothing> piece_restorer::restore(const restore_piece& request) {
   const auto id = request.piece;
-  queue_.want(request);
+  WEIR_CHECK(queue_.want(request));
   const auto [entry, is_new] = waiting_.try_emplace(id);
   auto done = entry->second.emplace_back().get_task();
   if (is_new)
@@ -81,7 +83,7 @@ task<nothing> piece_restorer::run(cid id) {
   WEIR_AWAIT(auto claim, parts_.claim(id));
   attempt x{p.value, {std::move(claim)}};
   WEIR_CO_TRY(auto providers, sources_of(*parts_.newest(), id));
-  auto members = other_holders_of(parts_.env(), id);
+  WEIR_CO_TRY(auto members, other_holders_of(parts_.env(), id));
   const bool is_lost = !parts_.shelf->has_whole(x.what);
   WEIR_CO_TRY(const bool is_in_vault, vaults::is_in_vault(*parts_.newest(), id));
   bool is_here = false;
@@ -99,7 +101,7 @@ task<nothing> piece_restorer::run(cid id) {
   if (!is_here && (is_in_vault || !members.empty() || !providers.empty())) {
     WEIR_AWAIT_CHECK(queue_.acquire(x.what));
     WEIR_CO_TRY(providers, sources_of(*parts_.newest(), id)); // the wait can take days
-    members = other_holders_of(parts_.env(), id);
+    WEIR_CO_TRY(members, other_holders_of(parts_.env(), id));
   }
   for (auto member = members.begin(); !is_here && member != members.end(); ++member) {
     WEIR_AWAIT(is_here, copy_from_member(x, *member));
@@ -186,8 +188,9 @@ task<bool> piece_restorer::download(attempt& x) {
 /// For an offloaded CAR of a data set. One with `--no-store` has come from its source before any provider is asked.
 task<bool> piece_restorer::generate_from_source(attempt& x) {
   const auto id = x.what.cid;
-  if (!parts_.car_supplier || !datasets::is_unindexed_piece(*parts_.newest(), id)
-      || datasets::has_car_source(*parts_.newest(), id))
+  WEIR_CO_TRY(const bool is_unindexed, datasets::is_unindexed_piece(*parts_.newest(), id));
+  WEIR_CO_TRY(const bool has_source, datasets::has_car_source(*parts_.newest(), id));
+  if (!parts_.car_supplier || !is_unindexed || has_source)
     co_return false;
   queue_.release(id, true); // the supplier reserves its own room
   WEIR_AWAIT_RESULT(const auto supplied, parts_.owner.ask(own_timeout, parts_.car_supplier, supply_car{id, true}));
@@ -235,7 +238,8 @@ task<nothing> piece_restorer::restore_former_pieces(attempt& x) {
 task<nothing> piece_restorer::attach(piece p, bool is_new_file) {
   const auto id = p.cid;
   WEIR_AWAIT_CHECK(parts_.run([p, is_new_file](const domain& d, piece_shelf& shelf) -> status {
-    if (datasets::is_unindexed_piece(*d.look(), p.cid))
+    WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(*d.look(), p.cid));
+    if (is_unindexed)
       return {};
     WEIR_CHECK(shelf.put_up(p.cid, is_new_file));
     if (const auto indexed = block_index{d.commits.records}.complete(p.cid, shelf.path_of(p.cid)); !indexed)

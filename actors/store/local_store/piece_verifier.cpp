@@ -75,7 +75,8 @@ result<bool> rebuild_from_segments(const domain& d, piece_shelf& shelf, const pi
   }
   WEIR_CHECK(name_piece_file(rebuilt, file));
   spdlog::info("piece {}: its file was rebuilt", p.cid.text());
-  if (!datasets::is_unindexed_piece(*state, p.cid))
+  WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(*state, p.cid));
+  if (!is_unindexed)
     WEIR_CHECK(shelf.put_up(p.cid, true));
   return true;
 }
@@ -99,7 +100,8 @@ task<bool> piece_verifier::verify(cid id) {
     WEIR_AWAIT(is_intact, read_or_rebuild(p.value));
     parts_.shelf->note_good(id, is_intact);
   }
-  if (is_intact == true || (!is_lost && cluster::is_held_elsewhere(parts_.env(), id)))
+  WEIR_CO_TRY(const bool is_elsewhere, cluster::is_held_elsewhere(parts_.env(), id));
+  if (is_intact == true || (!is_lost && is_elsewhere))
     co_return is_intact == true;
   WEIR_CO_TRY(bool has_no_provider, is_ready_for_salvage(*parts_.newest(), id));
   if (has_no_provider) {

@@ -110,9 +110,10 @@ result<std::set<content_id>> hold_whole(piece_shelf& shelf, const records::reade
     const auto is_whole = lacks_part || damaged.contains(id) ? false : hold_blocks(shelf, c->value, go_on);
     if (!is_whole && is_whole.error().code != errc::disk_full && is_whole.error().code != errc::overloaded)
       return is_whole.error();
+    WEIR_TRY(const bool is_replicated, cluster::is_content_replicated(state, id));
     if (!is_whole) // it stays for a later try, and the contents that have their room leave now
       no_room = is_whole.error();
-    else if (*is_whole || cluster::is_replicated(state, cluster::object_of_content(state, id)))
+    else if (*is_whole || is_replicated)
       whole.insert(id);
   }
   if (whole.empty() && no_room)

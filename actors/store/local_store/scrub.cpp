@@ -68,6 +68,15 @@ task<bool> scrub::check_file(std::filesystem::path file, std::uint64_t bytes_per
   co_return is_intact;
 }
 
+namespace {
+
+result<bool> is_supplied_car(const records::reader& state, const cid& id) {
+  WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(state, id));
+  return is_unindexed ? true : datasets::has_car_source(state, id);
+}
+
+} // namespace
+
 task<nothing> scrub::repair_piece(cid id) {
   if (!repairing_.insert(id).second)
     co_return nothing{};
@@ -82,8 +91,10 @@ task<nothing> scrub::repair_piece(cid id) {
   WEIR_AWAIT_CHECK(blocks_.await_idle());
   parts_.shelf->note_good(id, std::nullopt);
   WEIR_AWAIT_RESULT(auto restored, pieces_.restore(id));
-  if (!restored
-      && (datasets::is_unindexed_piece(*parts_.newest(), id) || datasets::has_car_source(*parts_.newest(), id))) {
+  const auto can_generate = restored ? false : is_supplied_car(*parts_.newest(), id);
+  if (!can_generate) {
+    restored = can_generate.error();
+  } else if (*can_generate) {
     WEIR_AWAIT_RESULT(const auto supplied, parts_.owner.ask(own_timeout, parts_.car_supplier, supply_car{id, true}));
     if (supplied) {
       WEIR_AWAIT_RESULT(restored, pieces_.restore(id));

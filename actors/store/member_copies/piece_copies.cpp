@@ -26,9 +26,10 @@ status replicate_piece(const cluster_context& cluster, const records::reader& st
     return {};
   replicated_object wanted{.id = id, .root = p.cid, .size = room_to_fetch(p), .reason = "packed"};
   // Providers download such a CAR from this member only, and any member that sees its source can generate it again.
-  if (datasets::is_generated_car(state, p.cid)
-      || (datasets::has_car_source(state, p.cid)
-          && std::ranges::count(datasets::members_with_own_url(state), cluster.self, &member::id) > 0)) {
+  WEIR_TRY(const bool is_generated, datasets::is_generated_car(state, p.cid));
+  WEIR_TRY(const bool has_source, datasets::has_car_source(state, p.cid));
+  WEIR_TRY(const auto servers, datasets::members_with_own_url(state));
+  if (is_generated || (has_source && std::ranges::count(servers, cluster.self, &member::id) > 0)) {
     wanted.min_copies = wanted.max_copies = 1;
     wanted.preferred = {cluster.self};
     wanted.pin.metadata.push_back({"copies", "1"});
@@ -72,10 +73,11 @@ void await_piece_copies(caf::scheduled_actor* self, const domain& d, const cid& 
   });
 }
 
-bool is_held_elsewhere(const domain& d, const cid& piece_id) {
-  return d.cluster
-         && std::ranges::any_of(holders_of(*d.cluster, *d.look(), piece_object(piece_id)).value_or({}),
-                                [&d](const member& m) { return m.id != d.cluster->self; });
+result<bool> is_held_elsewhere(const domain& d, const cid& piece_id) {
+  if (!d.cluster)
+    return false;
+  WEIR_TRY(const auto holders, holders_of(*d.cluster, *d.look(), piece_object(piece_id)));
+  return std::ranges::any_of(holders, [&d](const member& m) { return m.id != d.cluster->self; });
 }
 
 void fetch_piece_to_serve(caf::scheduled_actor* self, const domain& d, const cid& piece_id, const commit_done& done) {

@@ -16,7 +16,7 @@ bool has_acknowledged_copies(const domain& d, const cid& piece_id);
 void await_piece_copies(caf::scheduled_actor* self, const domain& d, const cid& piece_id, const commit_done& done);
 
 /// Whether another member that has not failed holds the piece. False on a node that is alone.
-bool is_held_elsewhere(const domain& d, const cid& piece_id);
+result<bool> is_held_elsewhere(const domain& d, const cid& piece_id);
 
 /// Copies the piece to this member, so that a provider can download it here. errc::overloaded if that takes longer than
 /// a provider waits for a response. The copy then goes on.

@@ -55,8 +55,11 @@ task<bytes> read_extent(piece_reader& reader, piece_range range, encrypted::exte
 
 bool block_offsets_loader::is_needed(const records::reader& state, const cid& piece_id) const {
   const auto p = state.get<piece>(piece_id);
-  return p && p->value.encrypted && !unusable_.contains(piece_id)
-         && !block_index{domain_.commits.records}.contains(piece_id) && !datasets::is_unindexed_piece(state, piece_id);
+  if (!p || !p->value.encrypted || unusable_.contains(piece_id)
+      || block_index{domain_.commits.records}.contains(piece_id))
+    return false;
+  const auto is_unindexed = datasets::is_unindexed_piece(state, piece_id);
+  return !is_unindexed || !*is_unindexed; // when in doubt, trying to load them does no harm
 }
 
 void block_offsets_loader::load(const cid& piece_id, std::vector<provider_endpoint> providers,

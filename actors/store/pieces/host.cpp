@@ -75,8 +75,8 @@ struct host_state {
       return shown.error();
     WEIR_TRY(const auto p, d.look()->find<piece>(shown->piece));
     const auto file = p && p->value.encrypted ? host_encrypted(p->value) : host_plain(shown->piece);
-    const bool needs_source =
-        !file && file.error().code == errc::not_found && datasets::is_generated_car(*d.look(), shown->piece);
+    const bool is_missing = !file && file.error().code == errc::not_found;
+    WEIR_TRY(const bool needs_source, is_missing ? datasets::is_generated_car(*d.look(), shown->piece) : false);
     if (!file && !needs_source)
       return file.error();
     auto hosted = needs_source ? hosted_piece{{}, shown->transfer_size()} : *file;
@@ -98,6 +98,16 @@ struct host_state {
     file ? to.deliver(*file) : to.deliver(to_caf(file.error()));
   }
 
+  /// Whether this member must copy the piece from another one before it can serve it.
+  result<bool> must_fetch(const piece_access& wanted) const {
+    if (std::error_code ignored; exists(local_piece_path(folder, wanted.piece), ignored))
+      return false;
+    WEIR_TRY(const bool is_elsewhere, cluster::is_held_elsewhere(d, wanted.piece));
+    WEIR_TRY(const bool can_generate, datasets::can_generate_here(d.cluster.get(), *d.look(), wanted.piece));
+    const auto shown = deal_of(wanted);
+    return is_elsewhere && !can_generate && shown && shown->state < deal_state::activated;
+  }
+
   caf::result<hosted_piece> open(const piece_access& wanted) {
     auto promise = self->make_response_promise<hosted_piece>();
     auto serve = [this, wanted, promise](const status& claimed) {
@@ -111,12 +121,11 @@ struct host_state {
     auto claim_and_serve = [this, claim, serve](const status& here) {
       here ? d.commits.commit(self, claim, serve, {.patient = false}) : serve(here);
     };
-    std::error_code ignored;
     if (!d.cluster)
       serve({});
-    else if (!exists(local_piece_path(folder, wanted.piece), ignored) && cluster::is_held_elsewhere(d, wanted.piece)
-             && !datasets::can_generate_here(d.cluster.get(), *d.look(), wanted.piece) && deal_of(wanted).ok()
-             && deal_of(wanted)->state < deal_state::activated)
+    else if (const auto is_fetched = must_fetch(wanted); !is_fetched)
+      serve(is_fetched.error());
+    else if (*is_fetched)
       cluster::fetch_piece_to_serve(self, d, wanted.piece, claim_and_serve);
     else
       claim_and_serve({});

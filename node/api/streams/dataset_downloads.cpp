@@ -222,9 +222,11 @@ result<bool> needs_member_copy(services& node, const cid& piece_id, const std::f
 result<bool> needs_copy_to_send(services& node, const piece& p, const std::filesystem::path& path,
                                 bool is_for_provider) {
   const auto state = node.newest();
-  if (is_for_provider && datasets::can_generate_here(node.cluster.get(), *state, p.cid))
+  WEIR_TRY(const bool can_generate, datasets::can_generate_here(node.cluster.get(), *state, p.cid));
+  if (is_for_provider && can_generate)
     return false;
-  if (!is_for_provider && !p.local && !datasets::has_car_source(*state, p.cid)) {
+  WEIR_TRY(const bool has_source, datasets::has_car_source(*state, p.cid));
+  if (!is_for_provider && !p.local && !has_source) {
     WEIR_TRY(const auto providers, sources_of(*state, p.cid));
     if (!providers.empty())
       return true;
@@ -297,8 +299,10 @@ void send_car(services& node, const http::exchange_ptr& x, const placement& plac
     });
   std::error_code code;
   const bool has_file = std::filesystem::exists(path, code);
-  if (datasets::known_car_state(path) == true || !node.actors.car_supplier
-      || (!has_file && !datasets::has_car_source(*node.newest(), place.piece)))
+  const auto can_be_supplied = has_file ? true : datasets::has_car_source(*node.newest(), place.piece);
+  if (!can_be_supplied)
+    return x->respond(http::response::problem(can_be_supplied.error()));
+  if (datasets::known_car_state(path) == true || !node.actors.car_supplier || !*can_be_supplied)
     return send(path.string());
   open_unverified_car(node, record->value, has_file)
       .then([&node, x, send, p = record->value, pad, is_for_provider, observer](const result<opened_car>& car) {

@@ -75,12 +75,12 @@ result<explanation_view> explain_content(const context& c, const explain_request
   explanation_view view{std::move(explained)};
   if (!c.node->has_network())
     view.sentences.emplace_back("This node has no network, so it makes no deals. Start it with --devnet or --chain.");
+  WEIR_TRY(const bool has_others, datasets::has_other_servers(c.node->cluster.get(), *r));
   if (!view.safe && downloads_missing(view, now, c.node->uses->last(token_uses::of_deals)))
     view.sentences.push_back(
         "Providers accepted the deals, but none has downloaded the data. Check that they can reach "
-        + (datasets::has_other_servers(c.node->cluster.get(), *r)
-               ? "the --public-url of each core member. `weir rep status` names one that fails."
-               : c.node->options.public_url + ", or set `weir node --public-url`."));
+        + (has_others ? "the --public-url of each core member. `weir rep status` names one that fails."
+                      : c.node->options.public_url + ", or set `weir node --public-url`."));
   view.transfers = q.at ? std::nullopt : read_transfers(c);
   if (!view.safe && view.transfers && view.transfers->bytes_left != 0)
     view.sentences.push_back("For all its data, the node has " + view.transfers->text + ".");

@@ -146,7 +146,7 @@ TEST_F(registrars, a_content_that_leaves_its_batch_is_not_acknowledged_with_it) 
     return status{};
   });
   commit([&](auto& t) { return create_batch(*context, *records->snapshot(), "one", std::array{&stays, &leaves}, t); });
-  const auto batch = object_of_content(*records->snapshot(), leaves.id);
+  const auto batch = *find_object_of_content(*records->snapshot(), leaves.id);
   ASSERT_TRUE(is_batch(batch));
 
   context->settings.ack_replicas = 2;

@@ -30,12 +30,14 @@ bool prefer_members(member_ids& members, const Predicate& matches) {
 
 } // namespace
 
-member_ids car_staging::usable_members() const {
+result<member_ids> car_staging::usable_members() const {
   const auto state = owner_.newest();
   const auto* context = owner_.env().cluster.get();
   member_ids ids, avoided;
-  if (has_other_servers(context, *state))
-    for (const auto& m : members_with_own_url(*state)) {
+  WEIR_TRY(const bool has_others, has_other_servers(context, *state));
+  WEIR_TRY(const auto servers, members_with_own_url(*state));
+  if (has_others)
+    for (const auto& m : servers) {
       const auto until = avoided_until_.find(m.piece_url);
       const bool is_avoided = until != avoided_until_.end() && until->second > owner_.current_epoch();
       if (!m.draining && cluster::is_responsive(*context, m.id))
@@ -45,7 +47,7 @@ member_ids car_staging::usable_members() const {
 }
 
 result<member_ids> car_staging::servers_for(const cid& piece_id, bool prefers_room) const {
-  auto members = usable_members();
+  WEIR_TRY(auto members, usable_members());
   if (const auto known = cars_.find(piece_id); known != cars_.end()) {
     const auto& car = known->second;
     if ((car.is_ready || car.attempt != 0) && std::ranges::count(members, car.server) > 0)
@@ -88,8 +90,11 @@ bool car_staging::has_room(const cluster::member_id& member) const {
 
 bool car_staging::has_room() const {
   const auto members = usable_members();
-  return members.empty() ? has_room({})
-                         : std::ranges::any_of(members, [this](const cluster::member_id& id) { return has_room(id); });
+  if (!members) // the admission reads them again, and fails
+    return true;
+  return members->empty()
+             ? has_room({})
+             : std::ranges::any_of(*members, [this](const cluster::member_id& id) { return has_room(id); });
 }
 
 bool car_staging::is_running(const cid& piece_id) const {

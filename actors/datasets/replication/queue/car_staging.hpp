@@ -43,7 +43,7 @@ private:
     error first_failure{errc::none};
   };
 
-  std::vector<cluster::member_id> usable_members() const;
+  result<std::vector<cluster::member_id>> usable_members() const;
   bool has_room(const cluster::member_id& member) const;
   void end_attempt(cid piece_id, std::uint64_t attempt, const status& outcome);
 

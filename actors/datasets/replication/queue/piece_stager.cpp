@@ -118,7 +118,8 @@ private:
   task<nothing> supply(const cid& id) const {
     const auto state = newest();
     WEIR_TRY(const auto p, state->get<piece>(id));
-    if (!parts_.supplier || parts_.shelf->has_whole(p.value) || !datasets::has_car_source(*state, id))
+    WEIR_TRY(const bool has_source, datasets::has_car_source(*state, id));
+    if (!parts_.supplier || parts_.shelf->has_whole(p.value) || !has_source)
       return nothing{};
     return ask(supply_timeout, parts_.supplier, supply_car{id, true}).map([](const supplied_car&) {
       return nothing{};

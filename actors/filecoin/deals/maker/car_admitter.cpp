@@ -46,10 +46,10 @@ task<nothing> car_admitter::apply_replication(target_plan& p, bool is_first) {
   for (const auto& other : p.present)
     if (other.content != p.key.own && is_good(other.state))
       p.plan.exclude.push_back(other.provider);
+  WEIR_CO_TRY(const auto limits, datasets::limits_of(*state, id));
   p.lacks_approval = approve_padding_ && !p.terms.warm && !r->single_deal && r->piece_size == 0
                      && !c.value.allow_padding && own.empty()
-                     && is_mostly_padding(p.what.payload_size, p.what.padded_size)
-                     && !datasets::limits_of(*state, id).value_or({}).allow_padding;
+                     && is_mostly_padding(p.what.payload_size, p.what.padded_size) && !limits.allow_padding;
   admit_car request{queued_car_of(p), providers_.selection_for(p), p.copies,
                     p.plan.renew.empty() ? policy_.avoid_most : providers_.max_ban_for_renewal(p),
                     is_first && std::ranges::none_of(own, [](const deal& x) { return is_good(x.state); })};
@@ -91,9 +91,12 @@ task<early_outcome> car_admitter::prepare_replica(target_plan& p, bool ready) {
     co_return early_outcome{};
   // The CAR takes room until its copies are checked, so it is produced only when the link can take it. The restores of
   // repairs and renewals have their own queue. Among several members, the turn also decides which one serves it.
-  const auto needs_file_now = [this](const deal& x) { return datasets::needs_piece_file(*service_.newest(), x); };
-  const bool is_produced = !ready && std::ranges::none_of(p.present, needs_file_now)
-                           && (p.upkeep == 0 || datasets::has_car_source(*service_.newest(), p.key.piece));
+  WEIR_CO_TRY(const bool has_source, datasets::has_car_source(*service_.newest(), p.key.piece));
+  bool is_produced = !ready && (p.upkeep == 0 || has_source);
+  for (const auto& x : p.present) {
+    WEIR_CO_TRY(const bool needs_file_now, datasets::needs_piece_file(*service_.newest(), x));
+    is_produced = is_produced && !needs_file_now;
+  }
   if (!is_produced && p.admission.servers.empty())
     co_return early_outcome{};
   const bool needs_file = p.admission.servers.empty() || !p.what.local;

@@ -22,8 +22,11 @@ task<early_outcome> piece_preparer::prepare(target_plan& p) {
       p.plan = plan_deals(p.what, deals_for({}, p.present), own_policy, service_.current_epoch());
   }
   const bool is_ready = p.what.local && shelf_->has_whole(p.what) && shelf_->known_good(id) == true;
-  const auto needs_file = [this](const deal& x) { return needs_local_file(x); };
-  const bool has_waiting_deal = std::ranges::any_of(p.present, needs_file);
+  bool has_waiting_deal = false;
+  for (const auto& x : p.present) {
+    WEIR_CO_TRY(const bool needs_file, needs_local_file(x));
+    has_waiting_deal = has_waiting_deal || needs_file;
+  }
   if (p.payment == payment_check::due && has_waiting_deal)
     co_return early_outcome{plan_outcome::payable()};
   if (p.payment == payment_check::due && !is_ready && p.plan.wanted > 0 && !can_be_pulled(p)) {
@@ -35,8 +38,8 @@ task<early_outcome> piece_preparer::prepare(target_plan& p) {
     if (outcome || !p.is_hosted_here() || !p.server.empty())
       co_return outcome;
   }
-  const bool fetches_back =
-      repair::needs_fetching_back(*service_.newest(), p.what, p.present, service_.current_epoch());
+  WEIR_CO_TRY(const bool fetches_back,
+              repair::needs_fetching_back(*service_.newest(), p.what, p.present, service_.current_epoch()));
   if (!fetches_back && can_be_pulled(p))
     co_return early_outcome{};
   if (!is_ready && p.replicated && p.plan.wanted > 0 && !p.replicated->value.single_deal) {
@@ -74,14 +77,15 @@ bool piece_preparer::can_be_pulled(const target_plan& p) {
 }
 
 /// Where members serve their shares, this node needs only the CARs that it has yet to send itself.
-bool piece_preparer::needs_local_file(const deal& x) const {
+result<bool> piece_preparer::needs_local_file(const deal& x) const {
   const auto state = service_.newest();
-  if (!datasets::needs_piece_file(*state, x))
-    return false;
-  if (x.is_warm() || datasets::replication_of(x.round).empty()
-      || !datasets::has_other_servers(service_.env().cluster.get(), *state))
+  WEIR_TRY(const bool needs_file, datasets::needs_piece_file(*state, x));
+  if (!needs_file || x.is_warm() || datasets::replication_of(x.round).empty())
+    return needs_file;
+  WEIR_TRY(const bool has_others, datasets::has_other_servers(service_.env().cluster.get(), *state));
+  if (!has_others)
     return true;
-  const auto server = datasets::server_of(*state, x);
+  WEIR_TRY(const auto server, datasets::server_of(*state, x));
   return x.state <= deal_state::proposed && !x.transfer_token.empty()
          && (!server || server->id == service_.env().cluster->self);
 }
@@ -126,8 +130,8 @@ void piece_preparer::end_restore(const promise_key& key, const status& outcome) 
     return scheduler_.mark_piece(key.piece);
   }
   scheduler_.postpone(key, outcome.error());
-  if (repair::has_no_source(*service_.newest(), key.piece).value_or(false)) // a loss is no failure of this service
-    service_.report_outcome(plan_scheduler::item_of(key), {});
+  if (const auto is_lost = repair::has_no_source(*service_.newest(), key.piece); !is_lost || *is_lost)
+    service_.report_outcome(plan_scheduler::item_of(key), to_status(is_lost)); // a loss is no failure of this service
   // Each try can download the whole piece, so the delay grows with the time for which it has failed.
   const auto head = service_.current_epoch();
   const auto failing_for = head - unrestorable_since_.try_emplace(key.piece, head).first->second;

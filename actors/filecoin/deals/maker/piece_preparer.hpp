@@ -33,7 +33,7 @@ public:
 
 private:
   bool can_be_pulled(const target_plan& p);
-  bool needs_local_file(const deal& x) const;
+  result<bool> needs_local_file(const deal& x) const;
   task<nothing> restore(promise_key key, deal_urgency urgency);
   task<nothing> await_member_copies(promise_key key);
 

@@ -36,7 +36,8 @@ status address_parcel(const snapshot& state, proposal_parcel& parcel) {
   }
   parcel.offline = r->value.offline;
   if (!parcel.record.transfer_token.empty()) {
-    if (const auto base = datasets::piece_base_url(*state, parcel.record); !base.empty())
+    WEIR_TRY(const auto base, datasets::piece_base_url(*state, parcel.record));
+    if (!base.empty())
       parcel.transfer_url = base + "/piece/" + parcel.record.piece.text();
   } else if (auto url = datasets::external_url(r->value, parcel.payload_root, parcel.record.piece); !url.empty()) {
     parcel.transfer_url = std::move(url);
@@ -134,7 +135,8 @@ task<proposal_sender::delivery_outcome> proposal_sender::propose(delivery& x) {
     if (theirs->known)
       co_return delivery_outcome::accepted();
   }
-  if (const auto withheld = reason_not_to_send(x))
+  WEIR_CO_TRY(const auto withheld, reason_not_to_send(x));
+  if (withheld)
     co_return *withheld;
 
   const signature_request unsigned_proposal{r.client, filecoin::encode(proposal_of(r))};
@@ -177,35 +179,43 @@ task<bool> proposal_sender::is_link_down() const {
 }
 
 /// For a proposal that the provider does not have. Its job may have been cancelled, or its content removed.
-std::optional<proposal_sender::delivery_outcome> proposal_sender::reason_not_to_send(const delivery& x) const {
+result<std::optional<proposal_sender::delivery_outcome>> proposal_sender::reason_not_to_send(const delivery& x) const {
+  using reason = std::optional<delivery_outcome>;
   const auto& r = x.record;
   const bool is_downloaded_here = !r.transfer_token.empty();
   auto policy = policy_; // the deal maker renews earlier if the disk or the link needs that
   policy.renew_before = std::max(policy.renew_before, parts_.shelf->ledger().disk().renewal_lead());
   if (const auto wanted = is_wanted(*owner_.newest(), r, policy, owner_.current_epoch()); wanted && !*wanted)
-    return delivery_outcome::failed(errc::cancelled,
-                                    "The deal was no longer needed when its proposal was due to be sent.");
-  if (is_downloaded_here && parts_.piece_url(r.piece).empty() && datasets::piece_base_url(*owner_.newest(), r).empty())
-    return delivery_outcome::failed(errc::cancelled, "The node has no --public-url that the provider can reach.");
+    return reason{delivery_outcome::failed(errc::cancelled,
+                                           "The deal was no longer needed when its proposal was due to be sent.")};
+  WEIR_TRY(const auto base_url, datasets::piece_base_url(*owner_.newest(), r));
+  if (is_downloaded_here && parts_.piece_url(r.piece).empty() && base_url.empty())
+    return reason{
+        delivery_outcome::failed(errc::cancelled, "The node has no --public-url that the provider can reach.")};
   if (x.may_have_arrived && owner_.current_epoch() + policy_.resend_margin >= r.start)
-    return delivery_outcome::failed(errc::timeout, "The proposal could not be resent before the deal's start epoch.");
-  if (const auto server = datasets::server_of(*owner_.newest(), r);
-      server && server->id != owner_.env().cluster->self) {
+    return reason{
+        delivery_outcome::failed(errc::timeout, "The proposal could not be resent before the deal's start epoch.")};
+  WEIR_TRY(const auto server, datasets::server_of(*owner_.newest(), r));
+  if (server && server->id != owner_.env().cluster->self) {
     if (cluster::is_responsive(*owner_.env().cluster, server->id))
-      return std::nullopt;
-    return delivery_outcome::failed(errc::cancelled, "The member that was to serve the piece does not respond.");
+      return reason{};
+    return reason{
+        delivery_outcome::failed(errc::cancelled, "The member that was to serve the piece does not respond.")};
   }
   if (!owner_.env().cluster || !is_downloaded_here || parts_.shelf->has_file(r.piece))
-    return std::nullopt;
-  if (cluster::is_held_elsewhere(owner_.env(), r.piece)) {
+    return reason{};
+  WEIR_TRY(const bool is_elsewhere, cluster::is_held_elsewhere(owner_.env(), r.piece));
+  if (is_elsewhere) {
     if (owner_.current_epoch() + policy_.resend_margin >= r.start)
-      return delivery_outcome::failed(errc::cancelled, "The leader did not get the piece before the deal's start.");
+      return reason{
+          delivery_outcome::failed(errc::cancelled, "The leader did not get the piece before the deal's start.")};
     // The leader may have released its copy since the plan, and then no other work would fetch it.
     owner_.env().directory->notify(stage_piece{r.piece});
-    return delivery_outcome::retry();
+    return reason{delivery_outcome::retry()};
   }
   // Cancelling the intent lets the piece's contents be packed again.
-  return delivery_outcome::failed(errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.");
+  return reason{
+      delivery_outcome::failed(errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.")};
 }
 
 /// The wallet may be restarting, or lack the key. Another provider would not help, so the deal waits for it.

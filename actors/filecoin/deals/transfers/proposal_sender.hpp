@@ -27,7 +27,7 @@ private:
   task<bool> attempt_delivery(delivery& x);
   task<delivery_outcome> propose(delivery& x);
   task<bool> is_link_down() const;
-  std::optional<delivery_outcome> reason_not_to_send(const delivery& x) const;
+  result<std::optional<delivery_outcome>> reason_not_to_send(const delivery& x) const;
   result<delivery_outcome> after_signing_error(const delivery& x, const error& e) const;
   task<delivery_outcome> after_silence(delivery& x) const;
   result<proposal_parcel> parcel_of(const deal& x, const bytes& signature) const;

@@ -134,7 +134,9 @@ private:
   void add_deal(const deal& x, bool may_have_arrived) {
     if (!x.transfer_token.empty() && downloads_.insert(x.uuid).second) {
       parts_.meter->open(x);
-      const auto server = datasets::server_of(*newest(), x).value_or(cluster::member{}).id;
+      const auto chosen = datasets::server_of(*newest(), x);
+      report_outcome("reading the server of a deal", to_status(chosen));
+      const auto server = chosen && *chosen ? (*chosen)->id : cluster::member_id{};
       if (!server.empty() && server != env().cluster->self)
         served_by_others_[x.uuid] = server;
       const auto served = parts_.meter->progress(x.uuid).value_or(transfer_progress{}).served;

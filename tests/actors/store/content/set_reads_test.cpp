@@ -62,8 +62,8 @@ TEST_P(packed_collection, is_judged_by_its_sets) {
   EXPECT_FALSE(*wants_deals(state, packed, {}, epoch{1}));
   EXPECT_TRUE(contents_on_own_terms(state, packed)->empty());
   EXPECT_FALSE(*budgets::continues_old_piece(state, packed.cid));
-  EXPECT_FALSE(datasets::has_car_source(state, packed.cid));
-  EXPECT_FALSE(datasets::is_unindexed_piece(state, packed.cid));
+  EXPECT_FALSE(*datasets::has_car_source(state, packed.cid));
+  EXPECT_FALSE(*datasets::is_unindexed_piece(state, packed.cid));
   if (GetParam()) {
     EXPECT_LT(state.rows, file_count / 4);
   }
