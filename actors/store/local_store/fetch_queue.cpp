@@ -1,6 +1,6 @@
 #include "actors/store/local_store/fetch_queue.hpp"
 
-#include "actors/model/deals/blocked_upkeep.hpp"
+#include "actors/model/verdict/blocked_upkeep.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>

@@ -1,4 +1,4 @@
-#include "actors/model/deals/blocked_upkeep.hpp"
+#include "actors/model/verdict/blocked_upkeep.hpp"
 
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
