@@ -26,7 +26,7 @@ release_decision release_gate::keep(std::string_view kind, const std::string& su
 
 release_decision release_gate::allow_confirmed(std::string_view kind, const std::string& subject, release_reason reason,
                                                confirmation copies) const {
-  if (copies.to_check.empty())
+  if (copies.to_check.empty() || !held_by_damage(env_).empty()) // no check would end that hold
     return allow(kind, subject, reason);
   hold(kind, subject, awaits_check);
   return await_checks(std::move(copies.to_check));

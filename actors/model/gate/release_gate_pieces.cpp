@@ -67,7 +67,7 @@ result<release_decision> release_gate::repacked_piece(const cid& old, const cid&
   WEIR_TRY(auto found, confirmed_copies(env_, state_, replacement, {*needed, replaces}));
   if (!found.has_enough)
     return release_decision{};
-  if (!found.to_check.empty())
+  if (!found.to_check.empty() && held_by_damage(env_).empty())
     return await_checks(std::move(found.to_check));
   t.must_be_unchanged(p);
   for (const auto& d : deals) {

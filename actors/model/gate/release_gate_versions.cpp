@@ -159,7 +159,7 @@ result<version_decision> release_gate::expire_version(const expiring_version& ve
                             .waits_for_copies = true};
   if (is_node_paused(state_))
     return version_decision{.release = {.held_because = awaits_resume}};
-  if (!successor.to_check.empty())
+  if (!successor.to_check.empty() && held_by_damage(env_).empty())
     return version_decision{.release = {.held_because = awaits_check, .to_check = std::move(successor.to_check)},
                             .waits_for_copies = true};
   return version_decision{unless_damaged(env_, release_permit{release_reason::expired})};
