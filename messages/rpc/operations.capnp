@@ -3075,6 +3075,9 @@ struct Deal @0xa03581f1644c4ad0 {
   fateUnknown @40 :Bool;
   kind @41 :Text; # One of: market, warm.
   warm @42 :WarmCopy;
+  checkEndedAt @43 :Int64 = -1;
+  failuresBeforeCheck @44 :UInt64;
+  missingSince @45 :Int64 = -1;
 }
 
 struct DealBrief @0xba91960e9990666f {
@@ -3154,6 +3157,9 @@ struct DealRecord @0x913fc193e8addae4 {
   instance @43 :Text;
   cid @44 :Text;
   updated @45 :Int64; # When the record last changed.
+  checkEndedAt @46 :Int64 = -1;
+  failuresBeforeCheck @47 :UInt64;
+  missingSince @48 :Int64 = -1;
 }
 
 struct DealRecordLife @0xd81f901d673fed52 {
@@ -5376,6 +5382,8 @@ struct Provider @0x99509e9df0c6c2a7 {
   domain @38 :Text; # The registered domain of that host. Empty for an IP address.
   unlisted @39 :Bool;
   refusedAt @40 :Int64 = -1;
+  failures @41 :UInt64;
+  failing @42 :Bool;
 }
 
 struct ProviderLookup @0x952712d95ed0726a {
@@ -5456,6 +5464,8 @@ struct ProviderWithSelections @0xb6a8e018bffb40bb {
   domain @39 :Text; # The registered domain of that host. Empty for an IP address.
   unlisted @40 :Bool;
   refusedAt @41 :Int64 = -1;
+  failures @42 :UInt64;
+  failing @43 :Bool;
 }
 
 struct ProvidersChallengeRequest @0xf5bedde23249cc46 {
@@ -5557,6 +5567,8 @@ struct ProvidersRecord @0x9aa1f346209c54fb {
   unapproved @35 :Bool;
   unlisted @36 :Bool;
   refusedAt @37 :Int64 = -1;
+  failures @38 :UInt64;
+  failing @39 :Bool;
 }
 
 struct ProvidersRefreshResult @0x8b9a4de1667c04a9 {

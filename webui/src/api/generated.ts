@@ -879,6 +879,9 @@ export type Deal = {
   fateUnknown: boolean
   kind: DealKind
   warm: WarmCopy
+  checkEndedAt: number
+  failuresBeforeCheck: number
+  missingSince: number
 }
 
 export type DealBrief = {
@@ -955,6 +958,9 @@ export type DealRecord = {
   fateUnknown: boolean
   kind: DealKind
   warm: WarmCopy
+  checkEndedAt: number
+  failuresBeforeCheck: number
+  missingSince: number
   instance: string
   cid: string
   updated: number // When the record last changed.
@@ -1884,6 +1890,8 @@ export type Provider = {
   unapproved: boolean
   unlisted: boolean
   refusedAt: number
+  failures: number
+  failing: boolean
   operator: string // The lowest id among the providers that the same operator runs.
   host: string // The host of its first address.
   domain: string // The registered domain of that host. Empty for an IP address.
@@ -1944,6 +1952,8 @@ export type ProviderWithSelections = {
   unapproved: boolean
   unlisted: boolean
   refusedAt: number
+  failures: number
+  failing: boolean
   operator: string // The lowest id among the providers that the same operator runs.
   host: string // The host of its first address.
   domain: string // The registered domain of that host. Empty for an IP address.
