@@ -2,6 +2,7 @@
 
 #include "actors/collections/folder_sync/planned_file.hpp"
 #include "actors/collections/sync_runs.hpp"
+#include "actors/model/checks/requests.hpp"
 #include "actors/model/collections/expiry_rules.hpp"
 #include "actors/model/collections/held_deletions.hpp"
 #include "actors/model/contents/old_place.hpp"
@@ -173,9 +174,9 @@ private:
       is_deleted_ = is_deleted_ || (v.latest && v.delete_marker);
       if (v.is_current())
         note_kept(v.entry);
-      files_ += v.delete_marker ? 0 : 1;
-      old_files_ += v.delete_marker || v.is_current() ? 0 : 1;
-      return files_ < enough;
+      if (!v.delete_marker)
+        newer_.add(v.is_current());
+      return newer_.all < enough;
     }));
     for (const auto sequence : range.kept) {
       WEIR_TRY(const auto kept, state_.find<entry_version>({policy_.collection, range.path, ~sequence}));
@@ -188,31 +189,16 @@ private:
   /// Asks the gate, and notes what a version that stays is waiting for.
   result<std::optional<release_permit>> ask(const expiring_version& version) {
     WEIR_TRY(const auto decision, gate_.expire_version(version, now_));
-    prune_outcome waiting{
-        .next = decision.retry_at, .next_head = decision.retry_at_head, .waits_for_copies = decision.waits_for_copies};
+    prune_outcome waiting{.next = decision.retry_at,
+                          .next_head = decision.retry_at_head,
+                          .waits_for_copies = decision.waits_for_copies,
+                          .to_check = decision.release.to_check};
     if (!decision.release.held_because.empty()) {
       waiting.held = 1;
       waiting.held_because = version.entry.path + ": " + decision.release.held_because;
     }
     add_outcome(due, waiting);
     return decision.release.permit;
-  }
-
-  /// When the rules end an old version.
-  std::optional<unix_ms> removal_time(const found_version& old) const {
-    const auto by_lifecycle = noncurrent_expiry(policy_, old, old_files_);
-    const auto& rule = policy_.keep;
-    if (rule.keeps_all() || files_ < rule.last)
-      return by_lifecycle;
-    if (rule == retention_rule{.last = rule.last})
-      return unix_ms{};
-    // A clock that was behind has also put the version into the wrong periods. The gate adds `gain` again.
-    const auto gain = now_.gain_since(head_when_replaced(old).lead);
-    const auto written = old.entry.modified <= old.replaced ? old.entry.modified : unix_ms{};
-    const auto corrected = retention_end(rule, unix_ms{written.value + now_.gain_since(lead_when_written(old.entry))},
-                                         unix_ms{old.replaced.value + gain});
-    const auto end = std::max(retention_end(rule, written, old.replaced), unix_ms{corrected.value - gain});
-    return std::min(end, by_lifecycle.value_or(end));
   }
 
   status consider(found_version v) {
@@ -225,8 +211,7 @@ private:
     }
     const bool is_current = v.is_current();
     WEIR_CHECK(is_current ? consider_current(v.entry) : consider_old(std::move(v)));
-    ++files_;
-    old_files_ += is_current ? 0 : 1;
+    newer_.add(is_current);
     return {};
   }
 
@@ -240,7 +225,7 @@ private:
   }
 
   status consider_old(found_version old) {
-    if (const auto time = removal_time(old); time && !is_last_undisturbed(old.entry)) {
+    if (const auto time = removal_time(policy_, old, newer_, now_); time && !is_last_undisturbed(old.entry)) {
       const auto newer = successors_of(old.entry);
       WEIR_TRY(const auto permit, ask({old.entry, newer, *time, head_when_replaced(old).lead}));
       WEIR_TRY(const bool is_spared, permit ? spared_.keeps(old, is_deleted_) : result<bool>{false});
@@ -298,7 +283,7 @@ private:
   std::optional<unix_ms> marker_removal_time(const found_version& marker) const {
     if (!policy_.keep.keeps_all())
       return unix_ms{};
-    return marker.latest ? marker_expiry(policy_, marker.entry) : noncurrent_expiry(policy_, marker, old_files_);
+    return marker.latest ? marker_expiry(policy_, marker.entry) : noncurrent_expiry(policy_, marker, newer_.old);
   }
 
   /// Decides on the delete markers since the last file that stays. Those at the end of the history hide nothing.
@@ -331,7 +316,7 @@ private:
   const collection_policy& policy_;
   const change_time& now_;
   spared_runs& spared_;
-  std::size_t files_ = 0, old_files_ = 0; ///< that are newer than the next version
+  newer_files newer_; ///< than the next version
   bool is_deleted_ = false;
   std::vector<kept_version> kept_; ///< newer versions that stay
   std::deque<found_version> markers_;
@@ -365,6 +350,9 @@ void add_outcome(prune_outcome& sum, const prune_outcome& part) {
   keep_earlier_time(sum.next, part.next);
   keep_earlier_time(sum.next_head, part.next_head);
   sum.waits_for_copies = sum.waits_for_copies || part.waits_for_copies;
+  for (const auto& id : part.to_check)
+    if (sum.to_check.size() < confirm_pieces::max_pieces)
+      sum.to_check.insert(id);
 }
 
 result<prune_scan> find_due_paths(const domain& env, const records::reader& state, const collection_policy& policy,

@@ -188,6 +188,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
   const bool auto_deposit = cluster::is_auto_deposit_on(*state, node.env.archive.get());
   add("account", find_funds_condition(*state, auto_deposit, evidence_of(node.env.world)));
   add("sets", find_unknown_pieces(*state));
+  add("preparations", find_blocked_preparations(*state));
   add("deposit", find_deposit_condition(*state, auto_deposit));
   if (auto sources = find_source_conditions(*state, query.arrivals, query.now)) {
     add("runs", std::move(sources->conditions));
@@ -208,6 +209,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
     add("progress", find_stalled_data(*state, query.stalls));
     add("proofs", find_unread_sets(node, *state));
     add("replications", find_blocked_replications(*state));
+    add("stray-sets", find_stray_sets(*state, query.stalls.head));
     add("deletions", find_held_deletions(*state, query.now.wall, node.env.clock->now()));
   }
   if (const auto damage = node.env.records().known_damage())
@@ -270,8 +272,10 @@ std::vector<condition> cluster_conditions(const health_node& node, const cluster
   if (!survey.has_majority)
     add(no_majority, "majority", errc::no_quorum,
         "This member hears no majority of the cluster, so it accepts no writes.");
+  else if (auto unassigned = survey.members_read ? find_unassigned_work(node) : survey.members_read.error())
+    std::ranges::move(*unassigned, std::back_inserter(found));
   else
-    std::ranges::move(find_unassigned_work(node), std::back_inserter(found));
+    found.push_back(unknown_state("members", "The records cannot be read. " + unassigned.error().message));
   const auto is_down = [](const member_survey& m) { return m.state == "failed" || m.state == "silent"; };
   if (const auto down = names_of_members(survey, is_down); !down.empty())
     add(std::ranges::count(survey.members, "failed", &member_survey::state) > 0 ? member_failed : member_silent,

@@ -17,16 +17,13 @@ namespace {
 
 /// What this member has without an object. Any thread may use it.
 struct unregistered_copies {
-  bool has_blocks(const records::reader& state, const content_id& id) const {
-    return !is_replicated(state, object_of_content(state, id)) && shelf->ledger().holds_anything(id);
-  }
-
   /// The evictor releases the blocks of a content that is not local. A holder without a record is a pin or an upload.
-  bool has_local_content(const records::reader& state, const content_id& id) const {
-    if (!has_blocks(state, id))
+  result<bool> has_local_content(const records::reader& state, const content_id& id) const {
+    WEIR_TRY(const bool has_object, is_content_replicated(state, id));
+    if (has_object || !shelf->ledger().holds_anything(id))
       return false;
-    const auto c = state.find<content>(id);
-    return !c || (*c && (*c)->value.local);
+    WEIR_TRY(const auto c, state.find<content>(id));
+    return c && c->value.local;
   }
 
   bool has_piece(const records::reader& state, const piece& p) const {
@@ -47,7 +44,8 @@ struct unregistered_copies {
       WEIR_TRY(holder, shelf->ledger().next_holder(holder));
       if (holder.value.empty())
         break;
-      if (has_local_content(*state, holder))
+      WEIR_TRY(const bool is_unregistered, has_local_content(*state, holder));
+      if (is_unregistered)
         found.insert(content_object(holder));
     }
     return found;
@@ -55,14 +53,17 @@ struct unregistered_copies {
 
   /// It blocks.
   status release(const std::vector<object_id>& objects) const {
-    std::vector<content_id> ids;
-    for (const auto& id : objects)
-      if (kind_of(id) == object_kind::content)
-        ids.emplace_back(name_of(id));
     const auto lock = shelf->lock_moves();
     const auto moves = shelf->moves();
     const auto state = d.look();
-    std::erase_if(ids, [&](const content_id& id) { return count_moves(moves, *state, id).value_or(1) > 0; });
+    std::vector<content_id> ids;
+    for (const auto& id : objects) {
+      if (kind_of(id) != object_kind::content)
+        continue;
+      WEIR_TRY(const auto moving, count_moves(moves, *state, content_id{name_of(id)}));
+      if (moving == 0)
+        ids.emplace_back(name_of(id));
+    }
     return release_member_blocks(d, shelf->ledger(), ids);
   }
 
@@ -154,7 +155,8 @@ private:
     const bool adds_no_copy = e.kind == event_kind::content_stored || e.kind == event_kind::content_packed;
     if (!set && !adds_no_copy)
       mark(scan_key); // its members are in other groups by now
-    if (!set || !set->sample.local || (adds_no_copy && is_replicated(state, object_of_content(state, set->sample.id))))
+    WEIR_TRY(const bool has_object, set&& adds_no_copy ? is_content_replicated(state, set->sample.id) : false);
+    if (!set || !set->sample.local || has_object)
       return {};
     WEIR_TRY(const auto ids, records::member_ids(state, *set));
     for (const auto& id : ids)
@@ -167,13 +169,20 @@ private:
       return;
     if (!is_replicated(state, piece_object(id)))
       add(piece_object(id));
-    if (with_contents)
-      for (const auto& key : state.keys<records::piece_contents>(id).value_or({}))
-        consider(state, std::get<1>(key));
+    if (!with_contents)
+      return;
+    const auto keys = state.keys<records::piece_contents>(id);
+    if (!keys)
+      return mark(scan_key);
+    for (const auto& key : *keys)
+      consider(state, std::get<1>(key));
   }
 
   void consider(const records::reader& state, const content_id& id) {
-    if (copies_.has_local_content(state, id))
+    const auto is_unregistered = copies_.has_local_content(state, id);
+    if (!is_unregistered)
+      mark(scan_key); // the scan reads it again, and fails
+    else if (*is_unregistered)
       add(content_object(id));
   }
 

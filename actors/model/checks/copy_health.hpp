@@ -17,6 +17,7 @@ struct check_result {
   std::optional<bool> faulty;
   std::vector<checked_range> returned{};
   std::optional<checked_range> failed{}; ///< the range at which the check has ended
+  epoch ended = no_epoch;                ///< of a check that has passed
 };
 using check_results = std::map<deal_uuid, check_result>;
 
@@ -26,6 +27,7 @@ struct check_round {
   epoch now = no_epoch;
   /// A provider without a copy of the piece has just answered, so a failure is not that of this node's link.
   bool others_answered = false;
+  std::uint64_t failures_before = 0; ///< see holder_failures.hpp
 };
 
 /// Errors that say nothing about the provider. errc::precondition is the missing key of an encrypted piece.
@@ -44,7 +46,8 @@ result<std::vector<deal>> active_deals_of(const records::reader& state, const ci
 result<transaction_builder> record_checks(const records::reader& state, const check_round& round,
                                           const copy_check_options& options);
 
-/// Writes off the copies whose replacement has stopped, which buys one more round. Empty if there are none.
+/// Writes off the copies whose replacement has stopped or is delayed, which buys one more round. errc::precondition if
+/// there are none.
 result<transaction_builder> approve_replacements(const records::reader& state, const cid& piece_id, epoch now);
 
 /// Whether further failed checks can change nothing: the alert is raised, and no check would write the deal off.

@@ -108,9 +108,10 @@ struct rolling {
   }
 
   /// A replicated CAR that was never here is lost only if its deals have ended and it has no source.
-  bool is_elsewhere(const content& c, const cid& piece_id) const {
-    return !datasets::replication_of(c.terms.round).empty()
-           && (c.state != content_state::degraded || datasets::has_working_source(state, piece_id));
+  result<bool> is_elsewhere(const content& c, const cid& piece_id) const {
+    if (datasets::replication_of(c.terms.round).empty())
+      return false;
+    return c.state != content_state::degraded ? true : datasets::has_working_source(state, piece_id);
   }
 
   /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
@@ -135,17 +136,23 @@ struct rolling {
     auto t = tally(deals);
     // Without a deal, the intact contents of a damaged piece are packed again, and so leave it.
     const bool is_here = p.value.local && p.value.problem.code != errc::corrupt;
-    const bool is_sent =
-        std::ranges::any_of(deals, datasets::has_downloaded) && datasets::is_generated_car(state, piece_id);
+    WEIR_TRY(const bool is_sent, std::ranges::any_of(deals, datasets::has_downloaded)
+                                     ? datasets::is_generated_car(state, piece_id)
+                                     : false);
     return with_copy[piece_id] = is_here || is_sent || t.published + t.written_off_deals > 0;
   }
 
   /// A data set's CAR that cannot be generated again can be lost even before it has a replication.
-  bool is_only_in_piece(const content& c, const content_places& places) const {
-    const auto mark = datasets::managed_content(state, c.id).value_or({});
-    return mark && state.get<dataset>(mark->dataset) && !places.parts.empty()
-           && !datasets::has_working_source(state, places.parts[0].piece)
-           && !datasets::is_replaced_content(state, c).value_or(false);
+  result<bool> is_only_in_piece(const content& c, const content_places& places) const {
+    WEIR_TRY(const auto mark, datasets::managed_content(state, c.id));
+    if (!mark || places.parts.empty())
+      return false;
+    WEIR_TRY(const auto set, state.find<dataset>(mark->dataset));
+    WEIR_TRY(const bool has_source, datasets::has_working_source(state, places.parts[0].piece));
+    if (!set || has_source)
+      return false;
+    WEIR_TRY(const bool is_replaced, datasets::is_replaced_content(state, c));
+    return !is_replaced;
   }
 
   /// Vaults count only if `with_vaults` is set.
@@ -154,7 +161,7 @@ struct rolling {
       WEIR_TRY(const bool held, has_copy(id));
       return held || !with_vaults ? result<bool>{held} : vaults::is_in_vault(state, id);
     };
-    const bool only_in_piece = !c.local && is_only_in_piece(c, places);
+    WEIR_TRY(const bool only_in_piece, c.local ? result<bool>{false} : is_only_in_piece(c, places));
     const bool is_here = c.local && !(c.state == content_state::degraded && c.problem.code == errc::corrupt);
     if (is_here || (c.copies == 0 && !only_in_piece))
       return false;
@@ -162,7 +169,8 @@ struct rolling {
     for (auto& at : places.readable()) {
       WEIR_TRY(const bool held, has_source(at.piece));
       WEIR_TRY(const bool is_in_old, !held && has_old_place(places, at) ? has_source(places.old->piece) : false);
-      missing = missing || (!held && !is_in_old && (only_in_piece || !is_elsewhere(c, at.piece)));
+      WEIR_TRY(const bool counts_as_held, !held ? is_elsewhere(c, at.piece) : false);
+      missing = missing || (!held && !is_in_old && (only_in_piece || !counts_as_held));
     }
     if (!missing)
       return false;
@@ -229,8 +237,9 @@ struct rolling {
     if (is_only_in_vault && !after.problem.any())
       after.problem = {errc::not_found, "Only a vault has the content. Attach it, so that the node can place the "
                                         "content again, or run `weir restore`."};
-    if (auto why = after.lost ? datasets::loss_by_source(state, after.id, p.cid) : problem{}; why.any())
-      after.problem = std::move(why);
+    WEIR_TRY(auto loss, after.lost ? datasets::loss_by_source(state, after.id, p.cid) : problem{});
+    if (loss.any())
+      after.problem = std::move(loss);
     after.at_risk =
         is_only_in_vault
         || (s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; }));

@@ -30,12 +30,6 @@ std::string missing_copies_text(std::uint32_t missing, std::uint32_t wanted) {
   return text;
 }
 
-bool is_of_earlier_history(const catalog_survey& survey, const catalog_part& part) {
-  return std::ranges::any_of(survey.state->value.forks, [&part](const fork_point& fork) {
-    return fork.lineage == part.lineage && part.through <= fork.through;
-  });
-}
-
 } // namespace
 
 void run_safety::describe(schema::builder& f) {
@@ -110,7 +104,7 @@ result<std::vector<run_judge::unsafe_share>> run_judge::find_unsafe_shares(const
 std::vector<sync_run> run_judge::runs_in_catalog(const std::vector<candidate>& candidates,
                                                  const part_chain& chain) const {
   const auto& survey = catalog_.survey;
-  const bool is_inherited = !chain.empty() && is_of_earlier_history(survey, chain.back().part);
+  const bool is_inherited = !chain.empty() && survey.state->value.inherits(chain.back().part);
   std::map<std::uint64_t, unix_ms> first_ends;
   for (const auto& each : candidates)
     first_ends[first_equal_run(each.run)] = each.run.ended;
@@ -127,7 +121,7 @@ std::vector<sync_run> run_judge::runs_in_catalog(const std::vector<candidate>& c
 result<part_chain> run_judge::chain_with_adopted_parts() {
   auto survey = catalog_.survey;
   for (auto& p : survey.parts) {
-    if (p.is_retrievable || p.read_problem.any() || !is_of_earlier_history(survey, p.part))
+    if (p.is_retrievable || p.read_problem.any() || !survey.state->value.inherits(p.part))
       continue;
     WEIR_TRY(const auto copies, added_.of_piece(p.piece));
     p.is_retrievable = copies.readable > 0;
@@ -192,6 +186,7 @@ result<std::string> run_judge::describe_shortfall(const std::vector<unsafe_share
     return std::string{};
   std::uint32_t missing = 0, wanted = 0;
   bool is_blocked = is_node_paused(state_);
+  copy_count worst;
   problem risk;
   for (const auto& each : shares) {
     WEIR_TRY(const auto count, proven_.of_content(each.sample));
@@ -205,14 +200,15 @@ result<std::string> run_judge::describe_shortfall(const std::vector<unsafe_share
     // A copy with a notice is readable, and is replaced all the same.
     else if (const auto lacking = each.copies - std::min(each.copies, count.readable);
              std::max(lacking, is_at_risk && count.has_trouble ? 1U : 0U) > missing)
-      std::tie(missing, wanted) = std::pair{std::max(lacking, 1U), each.copies};
+      std::tie(missing, wanted, worst) = std::tuple{std::max(lacking, 1U), each.copies, count};
     else if (is_at_risk && missing == 0)
       risk = {errc::precondition, {}};
   }
   if (risk.code == errc::out_of_sync)
     return std::string{"The node has not seen its copies for over a day."};
+  worst.is_blocked = is_blocked;
   if (missing > 0 && wanted > 1)
-    return missing_copies_text(missing, wanted) + (is_blocked ? " missing." : " being replaced.");
+    return missing_copies_text(missing, wanted) + " " + state_of_missing_copies(worst, missing, wanted) + ".";
   if (missing > 0 || risk.any())
     return std::string{"Its copies are at risk."};
   const bool is_usual =

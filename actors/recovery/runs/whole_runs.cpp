@@ -113,7 +113,7 @@ result<bool> has_serving_provider(const records::reader& state, const cid& piece
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
   // A run is whole while its bytes can be read, however soon they may be gone.
   constexpr auto tolerated = doubt::no_recent_check | doubt::failed_range | doubt::written_off | doubt::faulty
-                             | doubt::shared_operator | doubt::unpaid | doubt::terminated;
+                             | doubt::shared_operator | doubt::unpaid | doubt::terminated | doubt::missing;
   return std::ranges::any_of(deals, [](const deal& d) { return grade(d).counts(copy_stage::activated, tolerated); });
 }
 
@@ -122,10 +122,11 @@ result<bool> can_be_read(const records::reader& state, const content& c, const s
     return false;
   if (c.local)
     return true;
-  const auto is_served = [&](const cid& id) {
+  const auto is_served = [&](const cid& id) -> result<bool> {
     if (unreadable.contains(id))
-      return result<bool>{false};
-    return vaults::is_intact_in_vault(state, id) ? result<bool>{true} : has_serving_provider(state, id);
+      return false;
+    WEIR_TRY(const bool is_in_vault, vaults::is_intact_in_vault(state, id));
+    return is_in_vault ? result<bool>{true} : has_serving_provider(state, id);
   };
   WEIR_TRY(const auto places, places_of(state, c.id));
   return has_every_part(places, is_served);

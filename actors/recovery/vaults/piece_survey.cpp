@@ -31,13 +31,15 @@ bool survey_file(const piece& p, const stored_piece* known, const listed_piece* 
 }
 
 status survey_missing(const records::reader& state, const piece& p, const vault& in, piece_survey& survey) {
-  if ((!p.encrypted && !in.allows_plain) || datasets::is_unindexed_piece(state, p.cid)) {
+  WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(state, p.cid));
+  if ((!p.encrypted && !in.allows_plain) || is_unindexed) {
     ++survey.totals.left_out;
     return {};
   }
   survey.missing.push_back(p);
   WEIR_TRY(const bool has_no_provider, repair::has_no_source(state, p.cid));
-  if ((p.local && p.problem.code != errc::corrupt) || !has_no_provider || is_intact_in_vault(state, p.cid))
+  WEIR_TRY(const bool is_in_other_vault, is_intact_in_vault(state, p.cid));
+  if ((p.local && p.problem.code != errc::corrupt) || !has_no_provider || is_in_other_vault)
     survey.held.coming.insert(p.cid);
   return {};
 }

@@ -162,11 +162,11 @@ struct content_actor_state {
         return to_caf(unlocked.error());
       return commit(build);
     }
-    if (!d.directory->handle_of(confirm_copies::service))
+    if (!d.directory->handle_of(check_content_copies::service))
       return to_caf(fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can "
                                            "be run. `weir offload --force` drops it anyway."));
     auto promise = self->make_response_promise<content>();
-    d.directory->ask(self, confirm_copies::service, {}, confirm_copies{wanted.id})
+    d.directory->ask(self, check_content_copies::service, {}, check_content_copies{wanted.id})
         .then([this, build, promise](const result<nothing>& confirmed) mutable {
           if (confirmed)
             commit(build, promise);
@@ -177,7 +177,10 @@ struct content_actor_state {
   }
 
   caf::result<content> restore(const restore_content& wanted) {
-    if (!can_fetch && !vaults::has_vaults(*d.look()))
+    const auto has_sources = can_fetch ? result<bool>{true} : vaults::has_vaults(*d.look());
+    if (!has_sources)
+      return to_caf(has_sources.error());
+    if (!*has_sources)
       return to_caf(fail(errc::no_network, "No chain is configured. Start the node with --devnet or --chain URL."));
     (void)note_borrowed(d.records(), wanted.id, false); // it is wanted here
     auto promise = self->make_response_promise<content>();

@@ -21,9 +21,9 @@ namespace weir {
 
 namespace {
 
-bool should_have_file(const cluster::cluster_context& cluster, const records::reader& state, const cid& id) {
-  const auto members = state.list<cluster::member>(2);
-  return (members && members->size() == 1) || is_holder(cluster, state, cluster::piece_object(id)).value_or(false);
+result<bool> should_have_file(const cluster::cluster_context& cluster, const records::reader& state, const cid& id) {
+  WEIR_TRY(const auto members, state.list<cluster::member>(2));
+  return members.size() == 1 ? true : is_holder(cluster, state, cluster::piece_object(id));
 }
 
 /// The leader fetches pieces that are allocated to other members in order to make deals.
@@ -79,9 +79,12 @@ result<bool> piece_eviction::shelve() const {
     shelf->note_recorded(id);
   if (!p || !p->value.local)
     return true;
-  if (!shelf->has_whole(p->value))
-    return d.cluster && !should_have_file(*d.cluster, *state, id);
-  if (datasets::is_unindexed_piece(*state, id))
+  if (!shelf->has_whole(p->value)) {
+    WEIR_TRY(const bool is_expected, d.cluster ? should_have_file(*d.cluster, *state, id) : true);
+    return !is_expected;
+  }
+  WEIR_TRY(const bool is_unindexed, datasets::is_unindexed_piece(*state, id));
+  if (is_unindexed)
     return true;
   const auto served = shelf->put_up(id);
   crash_point("piece.shelved");
@@ -103,15 +106,15 @@ result<release_decision> piece_eviction::ask_gate(const records::reader& state) 
   // Where there is no file, only the records and the block index are left to remove.
   const bool has_file = shelf->has_file(id);
   twins.is_exempt = [has_file](const content_id&) { return !has_file; };
-  WEIR_TRY(auto decision, release_gate(d, state, &twins)
-                              .piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id), retrievals));
+  WEIR_TRY(auto decision,
+           release_gate(d, state, &twins).piece_file(id, policy, is_forced, !has_file || shelf->is_own_build(id)));
   if (!decision.permit && source_read) {
     WEIR_TRY(auto early, release_gate(d, state).downloaded_car(id, policy, *source_read));
     if (early.permit || !early.held_because.empty())
       decision = std::move(early);
   }
   WEIR_TRY(const auto p, state.find<piece>(id));
-  needs_check = decision.needs_check;
+  needs_check = !decision.to_check.empty();
   is_held = !decision.held_because.empty() && (has_file || (p && p->value.local));
   if (!is_held)
     unlist();
@@ -123,7 +126,8 @@ result<transaction_builder> piece_eviction::mark_offloaded(const records::reader
   WEIR_TRY(const auto p, state.find<piece>(id));
   if (!p || !p->value.local)
     return t;
-  if (!also_if_sparse && has_local_contents(state, id).value_or(true)) {
+  WEIR_TRY(const bool is_in_use, also_if_sparse ? false : has_local_contents(state, id));
+  if (is_in_use) {
     if (d.held) // `is_held` stays, so that a sparse file is tried again
       d.held->set({"piece", id.text(), {}});
     return t;
@@ -145,7 +149,7 @@ bool piece_eviction::is_back() {
   if (!p || p->value.local || p->value.state == piece_state::retired || !shelf->has_whole(p->value))
     return false;
   const auto decision = ask_gate(*state);
-  return !decision || !decision->permit || losses.noted(id);
+  return !decision || (!decision->permit && !needs_check) || losses.noted(id);
 }
 
 /// A file has no record if its contents were removed during the build, or its bucket was packed otherwise after a
@@ -153,7 +157,7 @@ bool piece_eviction::is_back() {
 result<std::optional<release_permit>> piece_eviction::prepare_deletion(const records::reader& state) {
   WEIR_TRY(const auto p, state.find<piece>(id));
   if (p && p->value.local) {
-    is_spare = d.cluster && may_drop_spare(d, state, p->value, policy).value_or(false);
+    WEIR_TRY(is_spare, d.cluster ? may_drop_spare(d, state, p->value, policy) : false);
     return std::optional<release_permit>{};
   }
   if (p && !shelf->has_file(id) && !shelf->blocks().pack_at(shelf->path_of(id))
@@ -169,9 +173,10 @@ result<std::optional<release_permit>> piece_eviction::prepare_deletion(const rec
     is_held = needs_download = true;
     decision.permit.reset();
   }
-  if (decision.permit && p && shelf->has_file(id) && !can_do_without(state))
-    decision.permit.reset();
-  return decision.permit;
+  if (!decision.permit || !p || !shelf->has_file(id))
+    return decision.permit;
+  WEIR_TRY(const bool is_read, is_being_read(d.commits.records, shelf->blocks(), id, on_read_end));
+  return !is_read && can_do_without(state) ? decision.permit : std::nullopt;
 }
 
 result<bool> piece_eviction::delete_file() {
@@ -188,10 +193,8 @@ result<bool> piece_eviction::delete_file() {
   return is_deleted;
 }
 
-/// Returns false while a read needs the file, or if a local content would lose blocks.
+/// Returns false if a local content would lose blocks.
 bool piece_eviction::can_do_without(const records::reader& state) {
-  if (is_being_read(d.commits.records, shelf->blocks(), id, on_read_end))
-    return false;
   const auto forgotten = forget_released_groups(d, state, id);
   const auto held = forgotten ? hold_local_contents(*shelf, state, id, [this] { return check_running(d); })
                               : result<bool>{forgotten.error()};

@@ -75,12 +75,12 @@ result<explanation_view> explain_content(const context& c, const explain_request
   explanation_view view{std::move(explained)};
   if (!c.node->has_network())
     view.sentences.emplace_back("This node has no network, so it makes no deals. Start it with --devnet or --chain.");
+  WEIR_TRY(const bool has_others, datasets::has_other_servers(c.node->cluster.get(), *r));
   if (!view.safe && downloads_missing(view, now, c.node->uses->last(token_uses::of_deals)))
     view.sentences.push_back(
         "Providers accepted the deals, but none has downloaded the data. Check that they can reach "
-        + (datasets::has_other_servers(c.node->cluster.get(), *r)
-               ? "the --public-url of each core member. `weir rep status` names one that fails."
-               : c.node->options.public_url + ", or set `weir node --public-url`."));
+        + (has_others ? "the --public-url of each core member. `weir rep status` names one that fails."
+                      : c.node->options.public_url + ", or set `weir node --public-url`."));
   view.transfers = q.at ? std::nullopt : read_transfers(c);
   if (!view.safe && view.transfers && view.transfers->bytes_left != 0)
     view.sentences.push_back("For all its data, the node has " + view.transfers->text + ".");
@@ -119,13 +119,14 @@ struct content_proofs {
 };
 
 /// The pieces whose files other members of the cluster have, and this one lacks.
-std::vector<cid> pieces_on_other_members(const context& c, const std::vector<placement>& places) {
+result<std::vector<cid>> pieces_on_other_members(const context& c, const std::vector<placement>& places) {
   std::vector<cid> pieces;
   if (const auto shelf = c.node->actors.shelf.lock(); shelf && c.node->cluster)
-    for (const auto& place : places)
-      if (!shelf->has_file(place.piece)
-          && !holders_of(*c.node->cluster, *c.newest(), cluster::piece_object(place.piece)).value_or({}).empty())
+    for (const auto& place : places) {
+      WEIR_TRY(const auto holders, holders_of(*c.node->cluster, *c.newest(), cluster::piece_object(place.piece)));
+      if (!holders.empty() && !shelf->has_file(place.piece))
         pieces.push_back(place.piece);
+    }
   return pieces;
 }
 
@@ -140,7 +141,7 @@ task<content_proofs> prove(const context& c, const content_request& q) {
   WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
   WEIR_CO_TRY(const auto known, places_of(*c.newest(), found.id));
   const auto places = known.readable();
-  const auto absent = pieces_on_other_members(c, places);
+  WEIR_CO_TRY(const auto absent, pieces_on_other_members(c, places));
   if (c.node->cluster && !c.node->cluster->leading && (!absent.empty() || !c.node->actors.piece_prover)) {
     WEIR_AWAIT(auto forwarded, prove_on_leader(c, q));
     co_return forwarded;

@@ -1,11 +1,16 @@
 // Recovers from pieces that the test writes itself, for the cases that a node cannot be made to produce on demand.
 #include "actors/collections/version_reads.hpp"
+#include "actors/health/summary/tally.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/recovery/rebuild/rebuild.hpp"
 #include "actors/recovery/rebuild/steps.hpp"
 #include "storage/car/car_header.hpp"
 #include "storage/encrypted/piece_regenerator.hpp"
 #include "storage/encrypted/piece_writer.hpp"
+#include "storage/hash/digest.hpp"
+#include "storage/pieces/piece_cid.hpp"
+#include "storage/records/groups/content_groups.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <gtest/gtest.h>
@@ -183,6 +188,140 @@ TEST_F(list_adoption, a_long_list_takes_several_transactions) {
   store_list(5, many);
   EXPECT_EQ(recover().size(), many.size());
   EXPECT_EQ(found.entries, many.size());
+}
+
+/// A catalog whose groups of contents take several transactions to replay.
+struct recovered_totals : list_adoption {
+  static constexpr std::uint64_t count = 600;
+
+  recovered_totals() {
+    const auto old = *records::record_store::open(folder / "old");
+    records::transaction_builder rows;
+    for (std::uint64_t i = 0; i < count; ++i)
+      rows.create(content{.id = content_id{std::to_string(i)},
+                          .owner = owner_id{"local"},
+                          .name = std::string(5000, 'n'),
+                          .cid = root_of("file"),
+                          .size = 1});
+    EXPECT_TRUE(records::group_contents(*old->snapshot(), rows));
+    auto in_order = rows.take();
+    std::ranges::stable_sort(in_order.mutations, {}, &mutation::table);
+    store_part(0, 7, records::transaction_builder{std::move(in_order)});
+    recover();
+  }
+
+  std::uint64_t bytes_after_a_start() const {
+    health::tally totals;
+    EXPECT_TRUE(totals.load_with_flow(*store, {}));
+    return totals.summary(local_operator).contents.bytes;
+  }
+};
+
+TEST_F(recovered_totals, count_every_content) {
+  EXPECT_EQ(bytes_after_a_start(), count);
+}
+
+TEST_F(recovered_totals, ignore_the_checkpoint_of_a_version_that_counted_from_the_middle_of_the_recovery) {
+  health::tally earlier{1};
+  ASSERT_TRUE(earlier.load_with_flow(*store, {}));
+  ASSERT_TRUE(earlier.load(**store->view_at(revision{1})));
+  earlier.apply(*store->read_log(revision{store->head().value - 1})->front());
+  earlier.prepare_stop();
+  ASSERT_NE(earlier.summary(local_operator).contents.bytes, count);
+  std::vector<records::local_mutation> renamed;
+  ASSERT_TRUE(store->local_scan("summary", {}, [&renamed](std::string_view key, std::string_view value) {
+    renamed = {{"summary", std::string{key}, std::nullopt}, {"summary", "checkpoint-2", std::string{value}}};
+    return true;
+  }));
+  ASSERT_FALSE(renamed.empty());
+  ASSERT_TRUE(store->local_write(renamed, records::durability::lazy));
+  EXPECT_EQ(bytes_after_a_start(), count);
+}
+
+/// A catalog with old versions whose warm copies are gone. The rule keeps a version for a day.
+struct pruned_versions : list_adoption {
+  static constexpr std::uint64_t running_set = 1, ended_set = 2;
+  static constexpr std::int64_t day_ms = 86'400'000;
+
+  pruned_versions() {
+    chain.time = unix_ms{10 * day_ms};
+    chain.lookup_id = [of_seed = chain.lookup_id](const address& key) {
+      return eth_address::from_filecoin(key) ? result<address>{address::from_id(200)} : of_seed(key);
+    };
+    chain.list_warm_sets = [](const eth_address&) { return std::vector<warm::stored_set>{{{.id = running_set}}}; };
+    collection_policy policy{files, versioning_state::on};
+    collections::set_within(policy, day_ms / 1000);
+    rows.add(collection{files, owner_id{"local"}, "files"}).add(policy);
+  }
+
+  /// Adds a deleted file with one part in each of the sets.
+  void add_version(const std::string& name, unix_ms replaced, const std::vector<std::uint64_t>& sets,
+                   deal_state state = deal_state::active, const clock_reading& when = {}) {
+    const content record{.id = content_id{name},
+                         .owner = owner_id{"local"},
+                         .name = name,
+                         .cid = root_of(name),
+                         .state = content_state::active,
+                         .copies = 1};
+    entry_version old{{.collection = files, .path = name, .content = record.id, .owns_content = true}, 1};
+    collections::record_replacement(old, replaced, when);
+    rows.add(record).add(old).add(entry_version{{.collection = files, .path = name, .modified = replaced}, 2, true});
+    for (std::uint32_t part = 0; part < sets.size(); ++part) {
+      const auto id = name + std::to_string(part);
+      deal copy{deal_uuid{id}, piece_cid_v1(sha2_256(as_bytes(id)))};
+      copy.kind = deal_kind::warm;
+      copy.state = state;
+      copy.warm.data_set = sets[part];
+      rows.add(copy).add(piece{copy.piece});
+      rows.add(placement{record.id, part, static_cast<std::uint32_t>(sets.size()), copy.piece});
+    }
+  }
+
+  /// Checks that the report, the contents and the versions agree on what is lost.
+  void expect_lost(const std::set<std::string>& expected) {
+    store_part(0, 7, rows);
+    recover();
+    std::set<std::string> reported, recorded, listed;
+    for (const auto& each : found.lost)
+      reported.insert(each.name);
+    EXPECT_TRUE(store->snapshot()->each<content>([&recorded](const records::stored<content>& c) {
+      if (c.value.state != content_state::removed && verdict_of(c.value) == data_verdict::lost)
+        recorded.insert(c.value.name);
+    }));
+    EXPECT_TRUE(store->snapshot()->each<entry_version>([&listed](const records::stored<entry_version>& old) {
+      if (!old.value.delete_marker)
+        listed.insert(old.value.entry.path);
+    }));
+    EXPECT_EQ(reported, expected);
+    EXPECT_EQ(recorded, expected);
+    EXPECT_EQ(listed, expected);
+  }
+
+  records::transaction_builder rows;
+};
+
+TEST_F(pruned_versions, are_lost_unless_they_have_expired_and_the_payer_has_removed_every_missing_part) {
+  const unix_ms long_ago{day_ms};
+  add_version("pruned", long_ago, {running_set});
+  add_version("pruned, but unproven in the catalog", long_ago, {running_set}, deal_state::activated);
+  add_version("still kept", chain.time, {running_set});
+  add_version("ended", long_ago, {ended_set});
+  add_version("partly ended", long_ago, {running_set, ended_set});
+  expect_lost({"still kept", "ended", "partly ended"});
+}
+
+TEST_F(pruned_versions, expire_by_the_chain_whatever_the_clock_of_the_new_machine_says) {
+  chain.head = chain.finalized = epoch{10'000};
+  const auto replaced_at = [](epoch height, unix_ms time) {
+    clock_reading when{height, time};
+    when.head = time;
+    when.has_chain = true;
+    return when;
+  };
+  const unix_ms earlier{day_ms}, later{20 * day_ms};
+  add_version("pruned", later, {running_set}, deal_state::active, replaced_at(chain.head - 2 * epochs_per_day, later));
+  add_version("still kept", earlier, {running_set}, deal_state::active, replaced_at(chain.head - 1, earlier));
+  expect_lost({"still kept"});
 }
 
 } // namespace

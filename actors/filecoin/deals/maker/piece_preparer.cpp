@@ -22,23 +22,34 @@ task<early_outcome> piece_preparer::prepare(target_plan& p) {
       p.plan = plan_deals(p.what, deals_for({}, p.present), own_policy, service_.current_epoch());
   }
   const bool is_ready = p.what.local && shelf_->has_whole(p.what) && shelf_->known_good(id) == true;
+  bool has_waiting_deal = false;
+  for (const auto& x : p.present) {
+    WEIR_CO_TRY(const bool needs_file, needs_local_file(x));
+    has_waiting_deal = has_waiting_deal || needs_file;
+  }
+  if (p.payment == payment_check::due && has_waiting_deal)
+    co_return early_outcome{plan_outcome::payable()};
+  if (p.payment == payment_check::due && !is_ready && p.plan.wanted > 0 && !can_be_pulled(p)) {
+    p.is_dry_run = p.split_tried = true; // a split needs the file
+    co_return early_outcome{};
+  }
   if (p.replicated) {
     WEIR_AWAIT(auto outcome, admitter_.prepare_replica(p, is_ready));
     if (outcome || !p.is_hosted_here() || !p.server.empty())
       co_return outcome;
   }
-  const bool fetches_back =
-      repair::needs_fetching_back(*service_.newest(), p.what, p.present, service_.current_epoch());
+  WEIR_CO_TRY(const bool fetches_back,
+              repair::needs_fetching_back(*service_.newest(), p.what, p.present, service_.current_epoch()));
   if (!fetches_back && can_be_pulled(p))
     co_return early_outcome{};
   if (!is_ready && p.replicated && p.plan.wanted > 0 && !p.replicated->value.single_deal) {
     WEIR_AWAIT(auto outcome, admitter_.stage_replica(p));
     co_return outcome;
   }
-  const auto needs_file = [this](const deal& x) { return needs_local_file(x); };
-  if (!is_ready && (p.plan.wanted > 0 || fetches_back || std::ranges::any_of(p.present, needs_file))) {
+  if (!is_ready && (p.plan.wanted > 0 || fetches_back || has_waiting_deal)) {
     begin_restore(p);
-    co_return early_outcome{plan_outcome::done()};
+    co_return early_outcome{p.payment == payment_check::due ? plan_outcome::wait(no_room_unless_paid())
+                                                            : plan_outcome::done()};
   }
   if (p.plan.wanted == 0)
     co_return early_outcome{};
@@ -66,14 +77,15 @@ bool piece_preparer::can_be_pulled(const target_plan& p) {
 }
 
 /// Where members serve their shares, this node needs only the CARs that it has yet to send itself.
-bool piece_preparer::needs_local_file(const deal& x) const {
+result<bool> piece_preparer::needs_local_file(const deal& x) const {
   const auto state = service_.newest();
-  if (!datasets::needs_piece_file(*state, x))
-    return false;
-  if (x.is_warm() || datasets::replication_of(x.round).empty()
-      || !datasets::has_other_servers(service_.env().cluster.get(), *state))
+  WEIR_TRY(const bool needs_file, datasets::needs_piece_file(*state, x));
+  if (!needs_file || x.is_warm() || datasets::replication_of(x.round).empty())
+    return needs_file;
+  WEIR_TRY(const bool has_others, datasets::has_other_servers(service_.env().cluster.get(), *state));
+  if (!has_others)
     return true;
-  const auto server = datasets::server_of(*state, x);
+  WEIR_TRY(const auto server, datasets::server_of(*state, x));
   return x.state <= deal_state::proposed && !x.transfer_token.empty()
          && (!server || server->id == service_.env().cluster->self);
 }
@@ -96,7 +108,7 @@ void piece_preparer::review_failed_download(const deal& x) {
 }
 
 void piece_preparer::begin_restore(const target_plan& p) {
-  if (restoring_.insert(p.key.piece).second)
+  if (p.payment != payment_check::due && restoring_.insert(p.key.piece).second)
     service_.run_detached(p.key.piece.text(), restore(p.key, p.urgency()));
 }
 
@@ -109,13 +121,17 @@ task<nothing> piece_preparer::restore(promise_key key, deal_urgency urgency) {
 }
 
 void piece_preparer::end_restore(const promise_key& key, const status& outcome) {
+  if (!outcome && outcome.error().value == paid_room_value)
+    return paid_.add(key);
+  if (!outcome)
+    paid_.end_turn(key);
   if (outcome || outcome.error().code == errc::timeout) { // after a timeout it still waits for its turn
     unrestorable_since_.erase(key.piece);
     return scheduler_.mark_piece(key.piece);
   }
   scheduler_.postpone(key, outcome.error());
-  if (repair::has_no_source(*service_.newest(), key.piece).value_or(false)) // a loss is no failure of this service
-    service_.report_outcome(plan_scheduler::item_of(key), {});
+  if (const auto is_lost = repair::has_no_source(*service_.newest(), key.piece); !is_lost || *is_lost)
+    service_.report_outcome(plan_scheduler::item_of(key), to_status(is_lost)); // a loss is no failure of this service
   // Each try can download the whole piece, so the delay grows with the time for which it has failed.
   const auto head = service_.current_epoch();
   const auto failing_for = head - unrestorable_since_.try_emplace(key.piece, head).first->second;

@@ -10,6 +10,7 @@
 #include "actors/model/wallet/requests.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/member_copies/piece_copies.hpp"
+#include "actors/support/or_if_absent.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/support/crash_point.hpp"
@@ -23,22 +24,27 @@ constexpr retry_policy delivery_retries{std::chrono::milliseconds{500}, std::chr
 constexpr std::chrono::seconds carrier_timeout{120};
 
 /// The CARs of a private data set are not announced to IPNI.
-void address_parcel(const snapshot& state, proposal_parcel& parcel) {
-  const auto r = state->get<replication>(datasets::replication_of(parcel.record.round));
+status address_parcel(const snapshot& state, proposal_parcel& parcel) {
+  WEIR_TRY(const auto r, state->find<replication>(datasets::replication_of(parcel.record.round)));
   if (!r)
-    return;
-  for (const auto& car : datasets::cars_named(*state, parcel.record.piece).value_or({}))
-    if (const auto set = state->get<dataset>(car.dataset);
-        set && (r->value.dataset.empty() || r->value.dataset == car.dataset))
+    return {};
+  WEIR_TRY(const auto cars, datasets::cars_named(*state, parcel.record.piece));
+  for (const auto& car : cars) {
+    WEIR_TRY(const auto set, state->find<dataset>(car.dataset));
+    if (set && (r->value.dataset.empty() || r->value.dataset == car.dataset))
       parcel.skip_announce = parcel.skip_announce || !set->value.is_public;
+  }
   parcel.offline = r->value.offline;
   if (!parcel.record.transfer_token.empty()) {
-    if (const auto base = datasets::piece_base_url(*state, parcel.record); !base.empty())
+    WEIR_TRY(const auto base, datasets::piece_base_url(*state, parcel.record));
+    if (!base.empty())
       parcel.transfer_url = base + "/piece/" + parcel.record.piece.text();
   } else if (auto url = datasets::external_url(r->value, parcel.payload_root, parcel.record.piece); !url.empty()) {
     parcel.transfer_url = std::move(url);
-    parcel.transfer_size = datasets::external_size(*state, r->value, parcel.record).value_or(parcel.transfer_size);
+    WEIR_TRY(parcel.transfer_size,
+             or_if_absent(datasets::external_size(*state, r->value, parcel.record), parcel.transfer_size));
   }
+  return {};
 }
 
 } // namespace
@@ -87,7 +93,7 @@ task<nothing> proposal_sender::deliver(delivery x) {
   co_return nothing{};
 }
 
-/// Returns whether the delivery is over. An error is this node's: it cannot sign or commit.
+/// Returns whether the delivery is over. An error is this node's: it cannot read, sign or commit.
 task<bool> proposal_sender::attempt_delivery(delivery& x) {
   WEIR_AWAIT(const auto outcome, propose(x));
   if (outcome.state == deal_state::intended)
@@ -129,7 +135,8 @@ task<proposal_sender::delivery_outcome> proposal_sender::propose(delivery& x) {
     if (theirs->known)
       co_return delivery_outcome::accepted();
   }
-  if (const auto withheld = reason_not_to_send(x))
+  WEIR_CO_TRY(const auto withheld, reason_not_to_send(x));
+  if (withheld)
     co_return *withheld;
 
   const signature_request unsigned_proposal{r.client, filecoin::encode(proposal_of(r))};
@@ -138,7 +145,8 @@ task<proposal_sender::delivery_outcome> proposal_sender::propose(delivery& x) {
     co_return after_signing_error(x, signature.error());
   crash_point("deal.signed");
 
-  auto sent = owner_.ask(carrier_timeout, parts_.carrier, parcel_of(r, *signature));
+  WEIR_CO_TRY(auto parcel, parcel_of(r, *signature));
+  auto sent = owner_.ask(carrier_timeout, parts_.carrier, std::move(parcel));
   crash_point("deal.sent");
   if (const auto parsed = filecoin::signature_from_bytes(*signature))
     r.proposal = filecoin::signed_proposal_cid({proposal_of(r), *parsed});
@@ -171,35 +179,43 @@ task<bool> proposal_sender::is_link_down() const {
 }
 
 /// For a proposal that the provider does not have. Its job may have been cancelled, or its content removed.
-std::optional<proposal_sender::delivery_outcome> proposal_sender::reason_not_to_send(const delivery& x) const {
+result<std::optional<proposal_sender::delivery_outcome>> proposal_sender::reason_not_to_send(const delivery& x) const {
+  using reason = std::optional<delivery_outcome>;
   const auto& r = x.record;
   const bool is_downloaded_here = !r.transfer_token.empty();
   auto policy = policy_; // the deal maker renews earlier if the disk or the link needs that
   policy.renew_before = std::max(policy.renew_before, parts_.shelf->ledger().disk().renewal_lead());
   if (const auto wanted = is_wanted(*owner_.newest(), r, policy, owner_.current_epoch()); wanted && !*wanted)
-    return delivery_outcome::failed(errc::cancelled,
-                                    "The deal was no longer needed when its proposal was due to be sent.");
-  if (is_downloaded_here && parts_.piece_url(r.piece).empty() && datasets::piece_base_url(*owner_.newest(), r).empty())
-    return delivery_outcome::failed(errc::cancelled, "The node has no --public-url that the provider can reach.");
+    return reason{delivery_outcome::failed(errc::cancelled,
+                                           "The deal was no longer needed when its proposal was due to be sent.")};
+  WEIR_TRY(const auto base_url, datasets::piece_base_url(*owner_.newest(), r));
+  if (is_downloaded_here && parts_.piece_url(r.piece).empty() && base_url.empty())
+    return reason{
+        delivery_outcome::failed(errc::cancelled, "The node has no --public-url that the provider can reach.")};
   if (x.may_have_arrived && owner_.current_epoch() + policy_.resend_margin >= r.start)
-    return delivery_outcome::failed(errc::timeout, "The proposal could not be resent before the deal's start epoch.");
-  if (const auto server = datasets::server_of(*owner_.newest(), r);
-      server && server->id != owner_.env().cluster->self) {
+    return reason{
+        delivery_outcome::failed(errc::timeout, "The proposal could not be resent before the deal's start epoch.")};
+  WEIR_TRY(const auto server, datasets::server_of(*owner_.newest(), r));
+  if (server && server->id != owner_.env().cluster->self) {
     if (cluster::is_responsive(*owner_.env().cluster, server->id))
-      return std::nullopt;
-    return delivery_outcome::failed(errc::cancelled, "The member that was to serve the piece does not respond.");
+      return reason{};
+    return reason{
+        delivery_outcome::failed(errc::cancelled, "The member that was to serve the piece does not respond.")};
   }
   if (!owner_.env().cluster || !is_downloaded_here || parts_.shelf->has_file(r.piece))
-    return std::nullopt;
-  if (cluster::is_held_elsewhere(owner_.env(), r.piece)) {
+    return reason{};
+  WEIR_TRY(const bool is_elsewhere, cluster::is_held_elsewhere(owner_.env(), r.piece));
+  if (is_elsewhere) {
     if (owner_.current_epoch() + policy_.resend_margin >= r.start)
-      return delivery_outcome::failed(errc::cancelled, "The leader did not get the piece before the deal's start.");
+      return reason{
+          delivery_outcome::failed(errc::cancelled, "The leader did not get the piece before the deal's start.")};
     // The leader may have released its copy since the plan, and then no other work would fetch it.
     owner_.env().directory->notify(stage_piece{r.piece});
-    return delivery_outcome::retry();
+    return reason{delivery_outcome::retry()};
   }
   // Cancelling the intent lets the piece's contents be packed again.
-  return delivery_outcome::failed(errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.");
+  return reason{
+      delivery_outcome::failed(errc::cancelled, "No member of the cluster had the piece, so the deal was not sent.")};
 }
 
 /// The wallet may be restarting, or lack the key. Another provider would not help, so the deal waits for it.
@@ -232,11 +248,11 @@ task<proposal_sender::delivery_outcome> proposal_sender::after_silence(delivery&
                                          + " s whether it accepted the proposal. Another provider will be asked.");
 }
 
-proposal_parcel proposal_sender::parcel_of(const deal& x, const bytes& signature) const {
+result<proposal_parcel> proposal_sender::parcel_of(const deal& x, const bytes& signature) const {
   proposal_parcel parcel{
       endpoint_of(x.provider), x, signature, cid_of(x.label), parts_.piece_url(x.piece), x.transfer_token,
       x.transfer_size()};
-  address_parcel(owner_.newest(), parcel);
+  WEIR_CHECK(address_parcel(owner_.newest(), parcel));
   return parcel;
 }
 

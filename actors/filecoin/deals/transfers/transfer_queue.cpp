@@ -134,7 +134,9 @@ private:
   void add_deal(const deal& x, bool may_have_arrived) {
     if (!x.transfer_token.empty() && downloads_.insert(x.uuid).second) {
       parts_.meter->open(x);
-      const auto server = datasets::server_of(*newest(), x).value_or(cluster::member{}).id;
+      const auto chosen = datasets::server_of(*newest(), x);
+      report_outcome("reading the server of a deal", to_status(chosen));
+      const auto server = chosen && *chosen ? (*chosen)->id : cluster::member_id{};
       if (!server.empty() && server != env().cluster->self)
         served_by_others_[x.uuid] = server;
       const auto served = parts_.meter->progress(x.uuid).value_or(transfer_progress{}).served;
@@ -148,7 +150,11 @@ private:
 
   /// A warm piece is uploaded once. Its other providers pull it.
   void note_warm_piece(const records::reader& state, const cid& piece) {
-    const auto deals = deals_of_piece(state, piece).value_or({});
+    const auto read = deals_of_piece(state, piece);
+    report_outcome("reading the deals of a warm piece", to_status(read));
+    if (!read)
+      return;
+    const auto& deals = *read;
     const auto intent =
         std::ranges::find_if(deals, [](const deal& d) { return d.is_warm() && d.state == deal_state::intended; });
     if (intent != deals.end() && warm::pull_sources(deals).empty())
