@@ -9,7 +9,7 @@ namespace weir::sim {
 namespace {
 
 constexpr std::size_t body_part_size = 64 << 10, send_queue_size = 256 << 10;
-constexpr std::int64_t max_latency_ms = 40;
+constexpr duration latency_unit = std::chrono::milliseconds{50};
 
 std::function<void(const listener&, const http::request&)> request_observer;
 
@@ -99,7 +99,8 @@ void connection::send(http::request what, bytes body) {
     server_->place.tasks->post(std::move(arrive));
     return;
   }
-  const loop::milliseconds latency{scheduling_dice().between(1, max_latency_ms)};
+  // Requests that are sent at about the same time arrive together, except for a few that are slow.
+  const auto latency = latency_unit * (scheduling_dice().one_in(16) ? 3 : 1) - now() % latency_unit;
   server_->place.tasks->post_at(wakeup::exactly(now() + latency), std::move(arrive));
 }
 

@@ -12,6 +12,9 @@ namespace weir::sim {
 
 namespace {
 
+/// On average. Other threads are then slow beside the actors, so that a service's passes cover several events each.
+constexpr std::uint64_t messages_per_turn = 16;
+
 /// CAF's test clock on the simulated time. It wakes the scheduler's thread for a timer that is earlier than the others.
 class simulated_actor_clock : public caf::detail::test_actor_clock {
 public:
@@ -103,7 +106,9 @@ private:
       const auto choice = scheduling_dice().below(jobs.size());
       std::swap(jobs.front(), jobs[choice]);
       run_once();
-      yield(choice);
+      note_choice(choice);
+      if (scheduling_dice().one_in(messages_per_turn))
+        yield();
     }
   }
 

@@ -65,8 +65,8 @@ int simulated_statvfs(const char* path, Statvfs* about) {
   const auto& home = current_machine();
   const bool is_small = home.disk_size != 0 && std::string_view{path}.starts_with(home.disk_folder);
   const auto size = is_small ? home.disk_size : large_disk;
-  static constinit std::uint64_t measured = 0, measured_in_step = 0; // one message often asks many times
-  if (is_small && std::exchange(measured_in_step, steps_taken()) != steps_taken())
+  static constinit std::uint64_t measured = 0, measured_at = 0; // one message often asks many times
+  if (is_small && std::exchange(measured_at, schedule_hash()) != schedule_hash())
     measured = used_bytes(home.disk_folder);
   const auto used = is_small ? std::min(size, measured) : 0;
   *about = {};

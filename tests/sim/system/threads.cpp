@@ -97,10 +97,6 @@ void release_ended_thread() {
   }
 }
 
-void note_choice(std::uint64_t choice) {
-  choices_hash = dice{choices_hash ^ choice ^ static_cast<std::uint64_t>(clock_time.count()) << 16}.next();
-}
-
 void switch_thread() {
   auto* previous = std::exchange(running, choose_thread());
   note_choice(running->number);
@@ -157,12 +153,12 @@ dice& scheduling_dice() {
   return order_dice;
 }
 
-std::uint64_t steps_taken() {
-  return steps;
-}
-
 std::uint64_t schedule_hash() {
   return choices_hash;
+}
+
+void note_choice(std::uint64_t choice) {
+  choices_hash = dice{choices_hash ^ choice ^ static_cast<std::uint64_t>(clock_time.count()) << 16}.next();
 }
 
 thread* current_thread() {
@@ -219,8 +215,7 @@ int wake(const void* key, int at_most) {
   return count;
 }
 
-void yield(std::uint64_t choice) {
-  note_choice(choice);
+void yield() {
   runnable.add(running);
   switch_thread();
 }

@@ -49,10 +49,10 @@ duration now();
 duration true_calendar();
 /// Decides everything about the order of events.
 dice& scheduling_dice();
-/// How often a thread or an actor has been chosen.
-std::uint64_t steps_taken();
-/// A hash of all those choices and their times.
+/// A hash of the threads and actors that were chosen, and of the times.
 std::uint64_t schedule_hash();
+/// Adds a choice of the caller to that hash.
+void note_choice(std::uint64_t choice);
 
 thread* current_thread();
 machine& current_machine();
@@ -65,8 +65,8 @@ void detach(thread* other);
 bool wait_on(const void* key, wakeup until = {});
 /// Returns how many threads it woke.
 int wake(const void* key, int at_most = INT32_MAX);
-/// Lets the seed choose a thread again. `choice` is what the caller has just decided, for `schedule_hash`.
-void yield(std::uint64_t choice = 0);
+/// Lets the seed choose a thread again.
+void yield();
 void sleep_exactly(duration length);
 /// Returns after that many steps of other threads, or at the latest after `limit`. It stops work in the middle.
 void wait_for_steps(std::uint64_t count, duration limit);
