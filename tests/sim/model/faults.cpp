@@ -1,6 +1,7 @@
 #include "tests/sim/model/faults.hpp"
 
 #include "adapters/json/build.hpp"
+#include "tests/sim/model/deadlines.hpp"
 #include "tests/sim/system/files.hpp"
 #include "tests/sim/system/trace.hpp"
 
@@ -27,6 +28,8 @@ json::value switch_settings(const std::vector<std::string>& names, bool is_fault
 
 void faults::strike() {
   site_.copies.audit();
+  if (dice_.one_in(5))
+    return lose_copy_before_release();
   const auto content = choose_content();
   const std::function<void()> choices[] = {[&] { stop_serving(content); },
                                            [&] { stop_serving(content); },
@@ -176,6 +179,29 @@ void faults::destroy_copies(const std::string& content) {
   site_.troubles.note_fault();
   for (const auto& holder : holders)
     site_.copies.destroy(piece, holder);
+}
+
+/// The node's last check of the copy has passed, and is too old to confirm it. An archive with a local file comes
+/// first.
+void faults::lose_copy_before_release() {
+  auto& copies = site_.copies;
+  auto candidates = site_.archives;
+  std::erase_if(candidates, [&](const archive& each) { return copies.truth_of(each.content).sound_remote < 2; });
+  if (candidates.empty())
+    return;
+  const auto local = std::ranges::find_if(candidates, [&](const archive& each) {
+    return std::ranges::contains(copies.holders_of(copies.pieces_of(each.content).front()), local_disk);
+  });
+  const auto chosen = local != candidates.end() ? *local : dice_.pick(candidates);
+  const auto piece = copies.pieces_of(chosen.content).front();
+  auto holders = copies.holders_of(piece);
+  std::erase(holders, local_disk);
+  if (holders.empty())
+    return;
+  site_.troubles.note_fault();
+  copies.destroy(piece, dice_.pick(holders));
+  sleep_exactly(deadline::confirmation + hour);
+  user_.tidy(chosen);
 }
 
 void faults::disturb_endpoint() {

@@ -43,6 +43,7 @@ private:
   void refuse_work(const std::string& content);
   void leave(const std::string& content);
   void destroy_copies(const std::string& content);
+  void lose_copy_before_release();
   void disturb_endpoint();
   void end_money();
   void fill_disk();

@@ -86,6 +86,11 @@ void source_folder::remove(const std::string& path) {
     each = each.parent_path();
 }
 
+void source_folder::add_large_files(int count, std::uint64_t size) {
+  for (; count > 0; --count)
+    put(new_path(), {size, dice_.next()});
+}
+
 void source_folder::change() {
   enum class edit : std::uint8_t { add, rewrite, change_page, copy, rename, remove };
   using enum edit;

@@ -33,6 +33,7 @@ public:
   const file_tree& files() const { return files_; }
   /// A day's work: files are added, edited, copied, renamed and deleted. On some days nothing changes.
   void change();
+  void add_large_files(int count, std::uint64_t size);
   /// The folder has been restored from a backup, and has these files.
   void adopt(file_tree restored) { files_ = std::move(restored); }
 

@@ -62,9 +62,10 @@ bool status_rules::check_backup() {
       number != newest_run_ && last > (site_.runs.empty() ? 0 : site_.runs.rbegin()->first))
     site_.runs[last] = {files, now(), number_in(complete["ended"])};
   const bool is_running = newest["state"].text == "unfinished";
+  if (number != newest_run_)
+    newest_run_seen_at_ = now();
   if (number != newest_run_ && !is_running) {
     newest_run_ = number;
-    newest_run_seen_at_ = now();
     if (newest["state"].text == "complete"
         && (backup["files"].u64() != files.size() || backup["size"].u64() != size_of(files)))
       fail_run("the totals are right", "The folder has " + std::to_string(files.size()) + " files of "

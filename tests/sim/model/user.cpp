@@ -35,7 +35,8 @@ command_line user::settings() const {
   if (!setup.is_warm())
     all.emplace_back("bucket-size=900KiB");
   if (setup.offloads_by_itself)
-    all.append_range(command_line{setup.is_warm() ? "keep-free=10MiB" : "keep-free=3MiB", "min-free=1MiB"});
+    all.append_range(
+        command_line{setup.is_warm() ? "keep-free=10MiB" : "keep-free=3MiB", "min-free=1MiB", "offload-early=true"});
   command_line words;
   for (auto& setting : all)
     words.append_range(command_line{"--set", std::move(setting)});
@@ -54,6 +55,8 @@ void user::set_up() {
   else
     init.append_range(
         command_line{"--network", site_.network.rpc_url(), "--storage", "market", "--budget", "10FIL/30d"});
+  if (site_.setup.has_small_disk && !site_.setup.offloads_by_itself)
+    init.append_range(command_line{"--keep-free", "none"});
   init.append_range(settings());
   const auto made = printed_object(node.must_run(init));
   site_.seed_words = made["words"].text;
@@ -84,6 +87,9 @@ void user::spend_day(bool may_change_folder) {
   const bool has_backup = site_.setup.has_backup();
   if (has_backup && may_change_folder)
     site_.source.change();
+  if (has_backup && may_change_folder && site_.setup.has_small_disk && dice_.one_in(10)
+      && !std::exchange(has_outgrown_disk_, true))
+    site_.source.add_large_files(10, 1900 * kib); // the run has to wait for room
   if (site_.setup.is_warm() && site_.archives.size() < max_warm_archives && dice_.one_in(has_backup ? 12 : 3))
     store_archive(operator_name);
   if (!site_.archives.empty() && dice_.one_in(has_backup ? 10 : site_.setup.is_warm() ? 4 : 30))
@@ -123,7 +129,7 @@ void user::tidy(const archive& chosen) {
   auto& node = site_.node;
   const auto state = node.get("contents/" + chosen.content);
   const auto copies = state["copies"].i64().value();
-  if (state["local"].boolean() && dice_.one_in(8) && site_.copies.truth_of(chosen.content).sound_remote > 0) {
+  if (state["local"].boolean() && dice_.one_in(4) && site_.copies.truth_of(chosen.content).sound_remote > 0) {
     site_.copies.audit();
     site_.copies.excuse_releases();
     node.run(with_owner({"offload", chosen.name, "--force"}, chosen.owner));

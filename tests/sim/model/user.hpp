@@ -28,6 +28,7 @@ private:
   dice dice_;
   std::map<std::string, std::string> tokens_; ///< by owner
   int archives_made_ = 0;
+  bool has_outgrown_disk_ = false;
 };
 
 } // namespace weir::sim
