@@ -23,3 +23,8 @@ target_link_libraries(weir_sim PRIVATE weir_sim_model)
 if(WEIR_ALLOCATOR)
   target_link_options(weir_sim PRIVATE ${WEIR_ALLOCATOR})
 endif()
+
+# One seed for each site, which together reach every reason of the gate; and one that must replay through its faults.
+add_test(NAME sim_seeds COMMAND weir_sim 3 4 5 --days 60 --reasons)
+add_test(NAME sim_replay COMMAND weir_sim 7 --days 20 --twice)
+set_tests_properties(sim_seeds sim_replay PROPERTIES LABELS full TIMEOUT 1500 COST 1000)

@@ -201,7 +201,10 @@ void faults::lose_copy_before_release() {
   site_.troubles.note_fault();
   copies.destroy(piece, dice_.pick(holders));
   sleep_exactly(deadline::confirmation + hour);
-  user_.tidy(chosen);
+  if (local != candidates.end() && !dice_.one_in(4))
+    fill_disk(); // the node offloads by itself
+  else
+    user_.tidy(chosen);
 }
 
 void faults::disturb_endpoint() {
@@ -262,12 +265,15 @@ void faults::end_money() {
   node.run({"wallet", "withdraw", "allUSDFC"});
 }
 
+/// A large disk keeps room for all work, and falls below the default of `keep-free`.
 void faults::fill_disk() {
   auto& disk = site_.node.hardware;
   const auto size = disk.disk_size;
-  if (size != 0
-      && begin("another program fills the disk", some_days(10), true, [&disk, size] { disk.disk_size = size; }))
-    disk.disk_size = std::min(size, used_bytes(disk.disk_folder) + dice_.below(4 * mib));
+  const bool is_small = site_.setup.has_small_disk;
+  if (!begin("another program fills the disk", some_days(10), is_small, [&disk, size] { disk.disk_size = size; }))
+    return;
+  const auto used = used_bytes(disk.disk_folder);
+  disk.disk_size = is_small ? std::min(size, used + dice_.below(4 * mib)) : used + 10 * kib * mib;
 }
 
 void faults::set_wrong_clock() {

@@ -129,21 +129,27 @@ void user::tidy(const archive& chosen) {
   auto& node = site_.node;
   const auto state = node.get("contents/" + chosen.content);
   const auto copies = state["copies"].i64().value();
-  if (state["local"].boolean() && dice_.one_in(4) && site_.copies.truth_of(chosen.content).sound_remote > 0) {
-    site_.copies.audit();
-    site_.copies.excuse_releases();
-    node.run(with_owner({"offload", chosen.name, "--force"}, chosen.owner));
-    sleep_exactly(std::chrono::seconds{1});
-    site_.copies.excuse_releases();
-    site_.copies.audit();
-  } else if (state["local"].boolean() && !dice_.one_in(4)) {
-    node.run(with_owner({"offload", chosen.name}, chosen.owner));
+  if (state["local"].boolean() && !dice_.one_in(4)) {
+    offload(chosen, state["verdict"].text == "safe");
   } else if (copies > 1 && !dice_.one_in(4)) {
     node.run({"api", "contents.change", chosen.content, "--copies", std::to_string(copies - 1)});
   } else if (const auto name = chosen.name;
              node.run(with_owner({"collection", "delete", name, "--force"}, chosen.owner)).status == 0) {
     std::erase_if(site_.archives, [&name](const archive& each) { return each.name == name; });
   }
+}
+
+void user::offload(const archive& chosen, bool is_safe) {
+  auto& copies = site_.copies;
+  copies.audit();
+  if (!is_safe || copies.truth_of(chosen.content).sound_remote == 0 || offloads_made_++ % 4 != 0) {
+    site_.node.run(with_owner({"offload", chosen.name}, chosen.owner));
+    return;
+  }
+  site_.node.run(with_owner({"offload", chosen.name, "--force"}, chosen.owner));
+  sleep_exactly(std::chrono::seconds{1}); // too short for the pacer to audit
+  copies.excuse_releases();
+  copies.audit();
 }
 
 void user::offload_safe_archives() {
@@ -153,7 +159,7 @@ void user::offload_safe_archives() {
       continue;
     if (const auto state = site_.node.get("contents/" + each.content);
         state["local"].boolean() && state["verdict"].text == "safe")
-      site_.node.run(with_owner({"offload", each.name}, each.owner));
+      offload(each, true);
   }
 }
 

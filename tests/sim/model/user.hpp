@@ -22,12 +22,14 @@ private:
   command_line settings() const;
   void start_backup();
   void offload_safe_archives();
+  /// Every fourth offload of a safe archive is forced, beginning with the first.
+  void offload(const archive& chosen, bool is_safe);
   void restore_backup();
 
   site& site_;
   dice dice_;
   std::map<std::string, std::string> tokens_; ///< by owner
-  int archives_made_ = 0;
+  int archives_made_ = 0, offloads_made_ = 0;
   bool has_outgrown_disk_ = false;
 };
 
