@@ -27,7 +27,7 @@ namespace {
 constexpr std::size_t stack_size = 8 << 20, guard_size = 64 << 10, max_threads = 1024;
 /// Steps take time, so timers also fire while there is work.
 constexpr duration step_time = std::chrono::microseconds{20};
-constexpr std::uint64_t max_steps_without_idling = 20'000'000;
+constexpr std::uint64_t max_steps_without_idling = 300'000;
 
 /// Has no allocator, because the allocator's own locks lead here.
 struct thread_list {
@@ -78,7 +78,7 @@ thread* choose_thread() {
   if (++steps == awaited_step)
     wake(&awaited_step);
   if (steps - last_idle_step > max_steps_without_idling)
-    fail_run("work ends", "The program has not been idle for 20 million steps.");
+    fail_run("work ends", "The program has not been idle for 300,000 steps.");
   if (!is_holding && first_due <= clock_time)
     unblock_due_threads();
   if (runnable.size > 0)
