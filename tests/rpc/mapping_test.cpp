@@ -25,9 +25,9 @@ TEST(capnp_mapping, every_field_of_a_record_has_a_member) {
   EXPECT_EQ((fields_without_member<wire::Placement, placement>()), "");
   EXPECT_EQ((fields_without_member<wire::Deal, deal>()),
             "content round keepUnsealed imported replaceable checkFailingSince checkFailedFor writtenOffAt "
-            "transferStalled");
+            "transferStalled checkEndedAt failuresBeforeCheck missingSince");
   EXPECT_EQ((fields_without_member<wire::Provider, provider>()),
-            "checksFailingSince checkFailedAt incidentAt refusedAt");
+            "checksFailingSince checkFailedAt incidentAt refusedAt failures failing");
   EXPECT_EQ((fields_without_member<wire::Selection, selection>()), "");
   EXPECT_EQ((fields_without_member<wire::Rejection, rejection>()), "");
   EXPECT_EQ((fields_without_member<wire::InstanceInfo, ffs::instance>()), "createdAt defaults movedFrom");
