@@ -115,16 +115,17 @@ struct rolling {
   }
 
   /// Deals that its instance did not want renewed were the last copy: nobody else would say so.
-  problem loss(const content& c, const piece& p, std::span<const deal_tally> parts) const {
+  result<problem> loss(const content& c, const piece& p, std::span<const deal_tally> parts) const {
     bool held =
         c.state != content_state::degraded || c.local || p.local
         || std::all_of(parts.begin(), parts.end(), [](auto& t) { return t.published + t.written_off_deals > 0; });
-    if (held || is_elsewhere(c, p.cid))
-      return {};
-    auto entry = state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid});
-    if (!entry || (*entry && (*entry)->value.hot.enabled))
-      return {};
-    return {errc::not_found, "The content's deals have ended, and there is no local copy. Add it again."};
+    WEIR_TRY(const bool is_held, held ? true : is_elsewhere(c, p.cid));
+    if (is_held)
+      return problem{};
+    WEIR_TRY(const auto entry, state.find<ffs::cid_entry>({ffs::instance_of(c.owner), c.cid}));
+    if (entry && entry->value.hot.enabled)
+      return problem{};
+    return problem{errc::not_found, "The content's deals have ended, and there is no local copy. Add it again."};
   }
 
   /// Whether the piece is here or with a provider, under any tenant's deal.
@@ -179,9 +180,9 @@ struct rolling {
   }
 
   /// What keeps it from its next station; an old piece says nothing of that.
-  problem problem_of(const content& c, const piece& p, bool is_old, std::span<const deal_tally> parts) const {
+  result<problem> problem_of(const content& c, const piece& p, bool is_old, std::span<const deal_tally> parts) const {
     if (c.state == content_state::active || c.copies == 0)
-      return {};
+      return problem{};
     if (is_old)
       return c.problem;
     return c.terms.own ? loss(c, p, parts) : p.problem;
@@ -227,7 +228,7 @@ struct rolling {
     auto s = station(after.state, after.copies, parts);
     if (s != after.state)
       reach(after, s, now, time);
-    after.problem = problem_of(after, p, is_old, parts);
+    WEIR_TRY(after.problem, problem_of(after, p, is_old, parts));
     WEIR_CHECK(add_problems_of_parts(after, places));
     bool failing = !after.terms.own && (s == content_state::degraded || has_found_no_provider(after.problem));
     after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
