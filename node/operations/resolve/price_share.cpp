@@ -102,12 +102,15 @@ result<std::uint64_t> price_share::payload_size() const {
 result<std::uint64_t> price_share::total_weight(const cid& piece_id) const {
   std::uint64_t total = 0;
   WEIR_CHECK(records::each_set_of_piece(state_, piece_id, [&](const records::content_set& set) -> result<bool> {
-    const auto add = [&](const records::stored<placement>& place) {
-      if (place.value.piece == piece_id && !is_reused(set.sample, place.value))
-        total += weight_of_place(set.count, set.dag_size, place.value);
-    };
-    if (set.sample.state != content_state::removed)
-      WEIR_CHECK(state_.each<placement>(add, {records::encode_prefix(set.sample.id), {}}));
+    if (set.sample.state == content_state::removed)
+      return true;
+    std::vector<placement> places;
+    const auto add = [&places](const records::stored<placement>& place) { places.push_back(place.value); };
+    WEIR_CHECK(state_.each<placement>(add, {records::encode_prefix(set.sample.id), {}}));
+    for (const auto& place : places) {
+      WEIR_TRY(const bool is_left_out, place.piece != piece_id ? true : is_reused(set.sample, place));
+      total += is_left_out ? 0 : weight_of_place(set.count, set.dag_size, place);
+    }
     return true;
   }));
   return total;
