@@ -49,8 +49,8 @@ struct seed_report {
 
 template <class Number>
 bool read_number(std::string_view text, Number& into) {
-  const auto* end = text.data() + text.size();
-  return !text.empty() && std::from_chars(text.data(), end, into) == std::from_chars_result{end, std::errc{}};
+  const auto *first = std::to_address(text.begin()), *end = first + text.size();
+  return !text.empty() && std::from_chars(first, end, into) == std::from_chars_result{end, std::errc{}};
 }
 
 bool read_seeds(std::string_view text, std::vector<std::uint64_t>& into) {

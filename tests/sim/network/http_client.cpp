@@ -282,7 +282,7 @@ void blocking_client::cancel() {
 
 void websocket::connect(client& by, client_request what, websocket_options options, websocket_events events,
                         std::function<void(result<websocket_ptr>)> done) {
-  const auto state = by.shared_core();
+  const auto& state = by.shared_core();
   const auto socket = std::make_shared<websocket>(ws_role::client, by.loop(), std::move(options), std::move(events));
   what.fields.set("Upgrade", "websocket");
   what.fields.set("Connection", "Upgrade");

@@ -33,7 +33,7 @@ server::server(loop::uv_loop& owner, server_options options, handler on_request)
       sim::listener{{&sim::current_machine(), sim::queue_of(owner)}, std::move(on_request)});
 }
 
-server::~server() {
+server::~server() { // NOLINT(bugprone-exception-escape): every connection has a shared owner
   stop();
 }
 
