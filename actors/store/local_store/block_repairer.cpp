@@ -280,7 +280,7 @@ task<nothing> block_repairer::reconcile(const std::string& key) {
 task<nothing> block_repairer::recheck_changed() {
   std::map<cid, bool> was_listed;
   for (const auto& [block, state] : blocks_)
-    if (!state.is_queued)
+    if (!state.is_queued && state.rechecks < max_rechecks)
       was_listed.emplace(block, state.copies.is_listed);
   auto find = [was_listed = std::move(was_listed)](const domain& d, piece_shelf& shelf) -> result<std::vector<cid>> {
     std::vector<cid> changed;
@@ -292,8 +292,11 @@ task<nothing> block_repairer::recheck_changed() {
     return changed;
   };
   WEIR_AWAIT(const auto changed, parts_.run(std::move(find)));
-  for (const auto& block : changed)
+  for (const auto& block : changed) {
+    if (const auto known = blocks_.find(block); known != blocks_.end())
+      ++known->second.rechecks;
     report(block);
+  }
   WEIR_AWAIT_CHECK(incomplete_.clear_complete());
   if (blocks_.empty() && incomplete_.empty())
     retry_delay_ = first_retry;
@@ -304,8 +307,10 @@ void block_repairer::retry_all() {
   retry_delay_ = std::min(2 * retry_delay_, max_retry);
   std::vector<cid> failed;
   failed.reserve(blocks_.size());
-  for (const auto& entry : blocks_)
-    failed.push_back(entry.first);
+  for (auto& [block, state] : blocks_) {
+    state.rechecks = 0;
+    failed.push_back(block);
+  }
   for (const auto& block : failed)
     report(block);
   if (!std::exchange(is_completing_, true))

@@ -40,6 +40,8 @@ private:
   static constexpr std::size_t max_blocks = 65'536;
   /// The most blocks from readers that are kept in memory.
   static constexpr std::size_t max_supplied = 16;
+  /// A failed repair is itself a change of the blocks, so only this many follow changes between two timed retries.
+  static constexpr unsigned max_rechecks = 3;
   static constexpr std::chrono::minutes first_retry{1}, max_retry{6 * 60};
 
   struct damaged_block {
@@ -47,6 +49,7 @@ private:
     bool is_queued = false, is_announced = false;
     bool awaits_piece = false; ///< the restore of its piece may still repair it, and reports its own failure
     block_copies copies{};     ///< of the last inspection, without the bytes
+    unsigned rechecks = 0;
   };
 
   void start_queues();
