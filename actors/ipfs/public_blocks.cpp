@@ -56,7 +56,8 @@ result<std::vector<cid>> public_dags_with(const records::record_store& records, 
                                     added = add_if_public(std::get<2>(*parts));
                                   return added && roots.size() < max_extended_roots;
                                 }));
-  WEIR_CHECK(added);
+  if (!added)
+    return added.error();
   return roots;
 }
 

@@ -298,6 +298,7 @@ private:
     const auto state = newest();
     std::vector<member_id> holders;
     WEIR_TRY(const auto members, holders_of(*env().cluster, *state, piece_object(id)));
+    holders.reserve(members.size());
     for (const auto& m : members)
       holders.push_back(m.id);
     WEIR_TRY(const auto found, state->find<replicated_object>(piece_object(id)));

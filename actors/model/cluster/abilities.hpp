@@ -2,6 +2,7 @@
 // What each member of a cluster can do at the moment. Members report it with their heartbeats, and it is never stored.
 // Roles are in the member's record, because they change only with a restart. Any thread may call these functions.
 #include "messages/types/cluster.hpp"
+#include "messages/types/result.hpp"
 
 #include <map>
 #include <optional>

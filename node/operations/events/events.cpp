@@ -89,7 +89,8 @@ result<event_page> list(const context& c, const list_request& q) {
         found.items.push_back(*std::move(view));
     }
   }
-  WEIR_CHECK(filtered);
+  if (!filtered)
+    return filtered.error();
   if (position < found.head)
     found.next = position;
   return found;

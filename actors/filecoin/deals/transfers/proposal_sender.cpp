@@ -11,6 +11,7 @@
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/member_copies/piece_copies.hpp"
 #include "actors/support/or_if_absent.hpp"
+#include "actors/support/subscription.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
 #include "storage/support/crash_point.hpp"
