@@ -101,9 +101,13 @@ class LargeFiles(Days):
     def read(self, version: Json, source: str = "provider") -> bytes:
         return self.api.request("GET", f"/api/v1/contents/{version['content']}/data/" + (f"?from={source}" if source else ""), raw=True)
 
-    def is_sending(self) -> bool:
+    def transfers(self) -> set[str]:
+        """The copies that are being sent, once the node has come to rest."""
         self.await_idle()
-        return any(self.api.get("/api/v1/deals", state=state)["items"] for state in ("intended", "proposed"))
+        return {deal["uuid"] for state in ("intended", "proposed") for deal in self.api.get("/api/v1/deals", state=state)["items"]}
+
+    def is_sending(self) -> bool:
+        return bool(self.transfers())
 
     def pass_until(self, probe: Callable[[], Any], what: str, step: int = 12 * HOUR) -> Any:
         steps = short_steps()

@@ -34,13 +34,18 @@ class OversizedFiles(LargeFiles):
         eventually(lambda: self.last_run() != job["lastRun"], "the run to start")
 
     def work_until(self, probe: Callable[[], Any], what: str) -> Any:
-        """The job begins transfers at any time. One that a long step has cut off waits for later epochs, so the short steps grow."""
+        """The job begins transfers at any time, and a provider deletes an upload that waits through a long step. So the chain moves right
+        after the look at the transfers. One that was cut off waits for later epochs, so the steps grow until another one begins."""
+        known: set[str] = set()
         short_steps = 0
 
         def advance() -> None:
             nonlocal short_steps
-            short_steps = short_steps + 1 if self.is_sending() else 0
-            self.advance(min(2 << short_steps // 2, 12 * HOUR) if short_steps else 12 * HOUR)
+            sending = self.transfers()
+            short_steps = short_steps + 1 if sending <= known else 1
+            known.update(sending)
+            epochs = min(2 << short_steps // 2, 12 * HOUR) if sending else 12 * HOUR
+            self.head = self.cluster.control.post("/devnet/advance", {"epochs": epochs, "skip": True})["head"]
         return eventually(lambda: probe() or advance(), what)
 
     def await_run(self, state: str = "done") -> Json:
