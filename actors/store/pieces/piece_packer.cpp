@@ -407,7 +407,17 @@ result<built_pieces> piece_packer::pack_parts(const build_pieces& order, const m
   return built;
 }
 
+// A member borrows nothing for a content that it holds, and may hand that copy over to others during the packing.
 result<built_pieces> piece_packer::pack(const build_pieces& order, const piece_options& options) {
+  constexpr int max_attempts_in_cluster = 3;
+  auto built = pack_once(order, options);
+  for (int attempt = 1; domain_.cluster && attempt < max_attempts_in_cluster && !built && is_lack(built.error());
+       ++attempt)
+    built = pack_once(order, options);
+  return built;
+}
+
+result<built_pieces> piece_packer::pack_once(const build_pieces& order, const piece_options& options) {
   const bool encrypt = std::ranges::any_of(order.contents, needs_encryption);
   if (encrypt && !std::ranges::all_of(order.contents, needs_encryption))
     return fail(errc::internal, "Encrypted and plain contents cannot share a piece.", order.bucket.value);

@@ -40,6 +40,7 @@ public:
 private:
   struct job;
 
+  result<built_pieces> pack_once(const build_pieces& order, const piece_options& options);
   result<content_blocks> list(const content& c);
   result<std::vector<content_blocks>> list_all(job& work);
   result<std::vector<content_blocks>> list_moved(job& work) const;
