@@ -81,7 +81,7 @@
 #include "actors/recovery/deletions/held_deletion_service.hpp"
 #include "actors/recovery/monitor/catalog_monitor.hpp"
 #include "actors/recovery/runs/run_service.hpp"
-#include "actors/recovery/vaults/vault_service.hpp"
+#include "actors/vaults/vault_service.hpp"
 
 // Data sets
 #include "actors/datasets/preparation_service.hpp"
@@ -112,7 +112,7 @@
 // clang-format off
 
 // The release gate asks it for checks, also in the first pass of another service.
-WEIR_SERVICE(copy_confirmer, parts.chain && parts.fetcher,
+WEIR_SERVICE(copy_confirmer, true,
              make_copy_confirmer({parts.chain, actors.piece_fetcher, parts.carrier, check_options()}))
 
 // The services below it ask for local copies.
@@ -123,7 +123,7 @@ WEIR_SERVICE(local_store, true,
 // Deals
 WEIR_SERVICE(wallet,         true,          make_wallet(parts.keys, parts.chain, options.wallet))
 WEIR_SERVICE(miner_selector, makes_deals(), make_miner_selector(parts.chain, parts.carrier, {.limits = options.limits}))
-WEIR_SERVICE(copy_checker,   parts.chain && parts.fetcher,
+WEIR_SERVICE(copy_checker,   true,
              make_copy_checker({parts.chain, actors.piece_fetcher, parts.carrier, check_options()}))
 WEIR_SERVICE(transfer_queue, makes_deals(),
              make_transfer_queue({parts.chain, parts.carrier, parts.piece_url, shelf, meter}, options.deals))
@@ -140,7 +140,7 @@ WEIR_SERVICE(deal_tracker,   makes_deals(),
 // Stored contents
 WEIR_SERVICE(rollup,       options.core, make_rollup())
 WEIR_SERVICE(regrouper,    options.core, make_regrouper())
-WEIR_SERVICE(move_completion, makes_deals(), make_move_completion())
+WEIR_SERVICE(move_completion, options.core, make_move_completion())
 WEIR_SERVICE(local_copies, options.api,
              make_local_copy_service(shelf, can_fetch(), {require_credential}))
 
@@ -209,16 +209,19 @@ WEIR_SERVICE(limit_recorder, true, recovery::make_limit_recorder())
 WEIR_SERVICE(settings_recorder, true, make_settings_recorder())
 WEIR_SERVICE(catalog,          makes_deals(), recovery::make_catalog_service(ledger, options.deals))
 WEIR_SERVICE(held_deletions,   true, recovery::make_held_deletion_service())
-WEIR_SERVICE(runs,             makes_deals(), recovery::make_run_service())
+WEIR_SERVICE(runs,             options.core,  recovery::make_run_service())
 WEIR_SERVICE(catalog_monitor,  makes_deals() && parts.detach,
              recovery::make_catalog_monitor(parts.chain, actors.warm_fetcher))
+
+// Vaults
 WEIR_SERVICE(vaults,           options.core,
              vaults::make_vault_service(shelf, actors.vault_fetcher, parts.pieces.parent_path()))
 
 // Data sets
 WEIR_SERVICE(datasets,          true,
              datasets::make_preparation_service({shelf, parts.pieces.parent_path() / "datasets", backends(),
-                                                 options.core, options.prep_workers, disk_settings().keep_free != 0}))
+                                                 options.core, options.prep_workers,
+                                                 makes_deals() && disk_settings().keep_free != 0}))
 WEIR_SERVICE(dataset_publisher, options.core && parts.datasets,
              datasets::make_dataset_publisher(shelf, actors.car_supplier, parts.routing.sign, parts.datasets))
 WEIR_SERVICE(replicator,        makes_deals() && parts.datasets,
@@ -240,7 +243,7 @@ WEIR_SERVICE(warm_accounts, options.core,  warm::make_account_service({parts.cha
 WEIR_SERVICE(warm_funds,    makes_deals(), warm::make_funds_service())
 WEIR_SERVICE(warm_sets,     makes_deals(), warm::make_set_service({parts.chain}, options.deals))
 WEIR_SERVICE(warm_retention, makes_deals(), warm::make_retention_service(shelf, actors.car_supplier))
-WEIR_SERVICE(warm_repacking, makes_deals(), warm::make_repacking_service(shelf, provider_fetcher(), options.pieces))
+WEIR_SERVICE(warm_repacking, options.core, warm::make_repacking_service(shelf, actors.piece_fetcher, options.pieces))
 WEIR_SERVICE(warm_uploads,  makes_deals(),
              warm::make_upload_service({parts.chain}, shelf, options.deals))
 

@@ -56,6 +56,8 @@ public:
       multiparts = collections::multipart_store::open(this->parts.records, ledger);
     actors.clock = std::make_shared<domain_clock>();
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
+    vaults_ =
+        std::make_shared<vault_access>(backends()->open_vault, static_cast<bool>(this->parts.fetcher), actors.stopping);
     actors.shelf = shelf;
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.held = std::make_shared<held_releases>();
@@ -284,14 +286,15 @@ private:
   }
 
   disk_policy disk_settings() const {
-    return {options.api && makes_deals() ? options.keep_free : 0,
+    return {options.api && options.core ? options.keep_free : 0,
             options.core ? options.buckets.threshold : 0,
             options.deals,
             options.pieces,
             options.limits,
             options.min_free,
             options.offload_early,
-            parts.cluster != nullptr};
+            parts.cluster != nullptr,
+            makes_deals()};
   }
 
   std::shared_ptr<const dataset_backends> backends() const {
@@ -344,8 +347,7 @@ private:
   std::shared_ptr<collections::multipart_store> multiparts;
   std::shared_ptr<piece_shelf> shelf = std::make_shared<piece_shelf>(ledger, parts.pieces);
   std::shared_ptr<transfer_meter> meter = std::make_shared<transfer_meter>(parts.records);
-  std::shared_ptr<vault_access> vaults_ =
-      std::make_shared<vault_access>(backends()->open_vault, static_cast<bool>(parts.fetcher));
+  std::shared_ptr<vault_access> vaults_;
   tree actors;
   std::vector<child> children_;  ///< parallel to `actors.started`
   bool spawning_fenced_ = false; ///< `env` is called for a leader-only actor of a cluster

@@ -60,7 +60,7 @@ WEIR_ACTOR(vault_fetcher,    fetcher_actor,          every_node,  true,
 WEIR_ACTOR(piece_fetcher,    fetcher_actor,          every_node,  true,
            spawn_decrypting_fetcher(system, env(), actors.vault_fetcher))
 WEIR_ACTOR(piece_builder,    piece_builder_actor,    leased,      options.core,
-           spawn_piece_builder(system, env(), shelf, provider_fetcher(), options.pieces, options.limits))
+           spawn_piece_builder(system, env(), shelf, actors.piece_fetcher, options.pieces, options.limits))
 WEIR_ACTOR(piece_host,       piece_host_actor,       every_node,  options.core,
            spawn_piece_host(system, env(), parts.pieces, meter, shelf))
 WEIR_ACTOR(piece_prover,     piece_prover_actor,     every_node,  options.core,

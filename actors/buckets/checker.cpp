@@ -1,6 +1,7 @@
 #include "actors/buckets/checker.hpp"
 
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "actors/support/service/service.hpp"
@@ -14,7 +15,8 @@ namespace {
 /// Whether the piece, or one of its contents with open terms of its own, needs deals or a local copy.
 result<bool> needs_repair(const records::reader& state, const cid& piece_id, epoch now) {
   WEIR_TRY(const auto p, state.find<piece>(piece_id));
-  if (!p || p->value.state == piece_state::retired)
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state)); // their service writes a damaged file again
+  if (!p || p->value.state == piece_state::retired || is_in_vaults)
     return false;
   WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
   WEIR_TRY(const bool fetches_back, repair::needs_fetching_back(state, p->value, deals, now));

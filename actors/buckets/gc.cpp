@@ -8,6 +8,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/unpacked_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/gate/failing_twins.hpp"
 #include "actors/store/content/stretches.hpp"
@@ -39,7 +40,7 @@ result<bool> has_piece(const records::reader& state, const content_id& id,
   WEIR_TRY(auto pieces, pieces_of(state, id));
   for (auto& piece_id : pieces) {
     WEIR_TRY(const auto p, state.get<piece>(piece_id));
-    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+    WEIR_TRY(auto deals, copies_of_piece(state, piece_id));
     if (matches(p.value, tally(deals)))
       return true;
   }

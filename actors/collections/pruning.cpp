@@ -62,7 +62,7 @@ public:
   static result<spared_runs> of(const domain& env, const records::reader& state, const collection_id& id) {
     spared_runs made{state};
     WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
-    if (settings.catalog) {
+    if (settings.has_catalog()) {
       WEIR_TRY(made.ends_, spared_run_ends(state, id));
     }
     WEIR_TRY(const auto marks, marks_of(state, id));

@@ -5,6 +5,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
 #include "actors/model/deals/transfer_size.hpp"
@@ -15,6 +16,7 @@
 #include "actors/model/gate/unshown_words.hpp"
 #include "actors/model/pieces/piece_sizes.hpp"
 #include "actors/model/replicas/replicas.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/verdict/blocked_upkeep.hpp"
 #include "actors/model/verdict/verdict.hpp"
 #include "actors/store/local_store/block_release.hpp"
@@ -55,10 +57,13 @@ public:
   surveyor(const records::reader& state, piece_shelf& shelf, disk_policy policy, epoch now)
       : state_{state}, shelf_{shelf}, policy_{std::move(policy)}, now_{now} {
     policy_.deals.renew_before = std::max(policy_.deals.renew_before, shelf.ledger().disk().renewal_lead());
-    found_.outlook.offloads = policy_.keep_free != 0;
   }
 
   result<disk_survey> run() && {
+    WEIR_TRY(is_in_vaults_, needs_vault(state_));
+    WEIR_TRY(const auto all_vaults, state_.list<vaults::vault>());
+    vault_count_ = all_vaults.size();
+    found_.outlook.offloads = policy_.keep_free != 0 && (policy_.has_providers || is_in_vaults_);
     for (const auto& id : shelf_.files()) {
       WEIR_TRY(const auto p, state_.find<piece>(id));
       if (p && p->value.state != piece_state::retired)
@@ -68,7 +73,9 @@ public:
       WEIR_CHECK(add_blocks());
     if (found_.outlook.offloads && policy_.is_member)
       WEIR_CHECK(add_replicated_blocks());
-    std::ranges::sort(found_.safe, {}, &disk_survey::safe_file::written);
+    std::ranges::sort(found_.safe, {}, [](const disk_survey::safe_file& file) {
+      return std::pair{file.is_lacking_in_a_vault, file.written};
+    });
     std::ranges::sort(found_.early, {}, &disk_survey::safe_file::written);
     std::ranges::sort(found_.downloaded, {}, &disk_survey::safe_file::written);
     WEIR_CHECK(add_buckets());
@@ -81,7 +88,7 @@ private:
     WEIR_TRY(const bool is_needed, is_needed_locally(state_, p.cid));
     if (is_needed && !found_.outlook.offloads)
       return {};
-    WEIR_TRY(const auto deals, deals_of_piece(state_, p.cid));
+    WEIR_TRY(const auto deals, copies_of_piece(state_, p.cid));
     if (is_needed)
       return repair::count_copies(deals, now_).ends_unpaid() ? status{} : add_local_file(p, size);
     WEIR_TRY(const bool lacks_deals, wants_deals(state_, p, policy_.deals, now_));
@@ -185,7 +192,7 @@ private:
     WEIR_CHECK(each_possible_holder(state_, shelf_.ledger(), is_active, add));
     for (const auto& [id, size] : by_piece) {
       WEIR_TRY(const auto p, state_.get<piece>(id));
-      WEIR_TRY(const auto deals, deals_of_piece(state_, id));
+      WEIR_TRY(const auto deals, copies_of_piece(state_, id));
       if (p.value.local || tally(deals).sound == 0)
         continue;
       found_.releasing += size.offloaded;
@@ -204,6 +211,7 @@ private:
     if (is_held)
       return {};
     bool is_safe = true, has_new_versions = false;
+    std::uint32_t needed_vaults = 0;
     const auto wants_copies = [&](const content_set& set, std::uint32_t part) -> result<bool> {
       const auto& c = set.sample;
       WEIR_TRY(const bool is_reused, awaits_first_copies(c) ? is_reused_part(state_, c, part) : false);
@@ -215,6 +223,10 @@ private:
         return c.state != content_state::failed;
       }
       is_safe = is_safe && queue::offload_policy{}.admits_set_of(c);
+      WEIR_TRY(const auto needed, is_in_vaults_ ? copies_before_offload(state_, c, {&c.id, 1}) : 0U);
+      needed_vaults = std::max(needed_vaults, needed);
+      if (needed > vault_count_ || is_unprotected_cause(c.problem))
+        return false;
       return !c.terms.own && c.use == content_use::promise && c.state != content_state::failed;
     };
     WEIR_TRY(const bool can_leave, all_local_sets(state_, p.cid, wants_copies));
@@ -225,10 +237,13 @@ private:
     if (!can_leave || (!is_safe && has_blocking_problem(p, now_)))
       return {};
     found_.outlook.offloadable += size;
-    WEIR_TRY(const bool is_ready, is_safe ? true : can_leave_early(p));
+    WEIR_TRY(const auto copies, is_in_vaults_ ? copies_of_piece(state_, p.cid) : std::vector<deal>{});
+    const bool has_vaults = count_holders(copies, no_epoch, doubt::none) >= needed_vaults; // those that are attached
+    WEIR_TRY(const bool is_ready, is_safe ? has_vaults : can_leave_early(p));
     if (std::error_code code; is_ready)
       (is_safe ? found_.safe : found_.early)
-          .push_back({p.cid, size, std::filesystem::last_write_time(shelf_.path_for(p), code)});
+          .push_back({p.cid, size, std::filesystem::last_write_time(shelf_.path_for(p), code),
+                      is_in_vaults_ && tally(copies).active < vault_count_});
     return {};
   }
 
@@ -281,6 +296,8 @@ private:
   piece_shelf& shelf_;
   disk_policy policy_;
   epoch now_;
+  bool is_in_vaults_ = false;
+  std::size_t vault_count_ = 0;
   std::optional<piece_sizer> sizer_;
   disk_survey found_;
 };

@@ -16,7 +16,8 @@ struct disk_policy {
   selection_limits limits;
   std::uint64_t min_free = 0; ///< new data leaves this much free
   bool offloads_early = false;
-  bool is_member = false; ///< of a cluster
+  bool is_member = false;    ///< of a cluster
+  bool has_providers = true; ///< without them, only a vault lets the node offload
 };
 
 struct disk_survey {
@@ -25,6 +26,7 @@ struct disk_survey {
     cid piece;
     std::uint64_t size = 0;
     std::filesystem::file_time_type written;
+    bool is_lacking_in_a_vault = false; ///< such a file goes last, because that vault may be filled from it
   };
 
   disk_outlook outlook;

@@ -3,6 +3,7 @@
 #include "actors/filecoin/warm/current_sets.hpp"
 #include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
@@ -46,7 +47,7 @@ result<std::set<cid>> unrecoverable_of(const domain& env, const records::reader&
                                        const std::map<cid, replacement_facts>& replacements) {
   std::set<cid> found;
   WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
-  if (!settings.catalog)
+  if (!settings.has_catalog())
     return found;
   WEIR_TRY(const auto survey, recovery::survey_catalog(state, *env.archive));
   WEIR_TRY(const auto before, state.get<piece>(old));
@@ -63,7 +64,7 @@ result<std::set<cid>> unrecoverable_of(const domain& env, const records::reader&
 
 result<replacement_facts> examine_replacement(const records::reader& state, const cid& id) {
   WEIR_TRY(auto p, state.get<piece>(id));
-  WEIR_TRY(const auto deals, deals_of_piece(state, id));
+  WEIR_TRY(const auto deals, copies_of_piece(state, id));
   return replacement_facts{.record = std::move(p.value), .has_copies = tally(deals).active > 0};
 }
 
@@ -194,8 +195,8 @@ result<transaction_builder> finish_moves(const domain& env, const records::reade
       return known->second;
     WEIR_TRY(const auto decision,
              release_gate(env, state).repacked_piece(old, id, copies, !moved.unrecoverable.contains(id), t));
-    WEIR_TRY(const auto deals, deals_of_piece(state, id));
-    return judged[{id, copies}] = {decision.permit, tally(deals_for({}, deals)).sound >= copies};
+    WEIR_TRY(const auto deals, copies_of_piece(state, id));
+    return judged[{id, copies}] = {decision.permit, tally(deals_for({}, deals)).sound >= needed_copies(deals, copies)};
   };
   for (const auto& id : moved.contents) {
     WEIR_TRY(const auto c, state.get<content>(id));

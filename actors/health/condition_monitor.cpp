@@ -3,6 +3,7 @@
 #include "actors/health/commit_probe.hpp"
 #include "actors/health/conditions/data_conditions.hpp"
 #include "actors/health/outcome/backup_outcomes.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/subscription.hpp"
 
@@ -191,12 +192,15 @@ void condition_monitor::add_stored(const caller& who, std::vector<condition>& fo
 std::vector<condition> condition_monitor::list(const caller& who, summary_view& summary,
                                                const cluster_survey& cluster) const {
   auto found = take_data_conditions(summary, who, stored_ ? stored_->outages : std::nullopt);
-  if (!node_->options.has_network) // a node without a chain makes no copies by choice
+  const auto state = owner_.newest();
+  const auto is_in_vaults = needs_vault(*state);
+  const bool needs_no_chain = is_in_vaults && *is_in_vaults;
+  if (!node_->options.has_network && !needs_no_chain) // it makes no copies by choice
     for (auto& each : found)
       each.ageing = ageing::none;
-  if (!node_->options.has_network)
-    if (const auto first = owner_.newest()->list<deal>(1); first && first->empty()) // only vaults have its data
-      std::erase_if(found, [](const condition& c) { return c.type == condition_code::deals_not_followed; });
+  if (const auto first = state->list<deal>(1);
+      needs_no_chain || (!node_->options.has_network && first && first->empty()))
+    std::erase_if(found, [](const condition& c) { return c.type == condition_code::deals_not_followed; });
   add_stored(who, found);
   if (!who.admin)
     return found;
@@ -214,7 +218,9 @@ std::vector<condition> condition_monitor::list(const caller& who, summary_view& 
 
 condition_report condition_monitor::make_report(const caller& who, cluster_survey cluster) {
   const auto now = advance_time();
-  const auto evidence = evidence_of(node_->env.world);
+  auto evidence = evidence_of(node_->env.world);
+  if (const auto is_in_vaults = needs_vault(*owner_.newest()); is_in_vaults && *is_in_vaults)
+    evidence.lapse = chain_lapse::none; // their copies need no chain
   tally_.reach(owner_.current_epoch());
   condition_report report{tally_.summary(who, evidence), {}, std::move(cluster)};
   auto causes = list(who, report.summary, report.cluster);

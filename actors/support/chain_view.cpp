@@ -114,6 +114,12 @@ epoch chain_view::read_due() const {
   return has_waited(next_read_due_since_) ? std::max(read_due_, next_read_due_) : read_due_;
 }
 
+void chain_view::forget() {
+  const std::lock_guard lock{mutex_};
+  if (!options_.is_configured)
+    head_ = saved_ = {};
+}
+
 void chain_view::save() {
   std::unique_lock lock{mutex_};
   const auto store = records_.lock();

@@ -73,6 +73,8 @@ public:
   void follow_leader(epoch followed);
   /// Makes this node's own heads count again.
   void follow_self();
+  /// For a node that has left its network, and is no longer given a chain.
+  void forget();
   /// Stores the head. `on_head` does so only now and then, so call it when the node stops.
   void save();
 

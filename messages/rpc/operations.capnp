@@ -166,7 +166,7 @@ interface ClusterApi @0xd7523751a13e703d {
   transfer @4 (request :ClusterTransferRequest) -> ClusterTransferResult;
   # Make another member the leader.
   # `cluster.transfer`. For the operator.
-  resume @5 ();
+  resume @5 (request :ClusterResumeRequest);
   # Allow deals and payments again after a recovery or an import.
   # `cluster.resume`. For the operator.
   pinsAdd @6 (request :ClusterPinsAddRequest) -> ClusterPin;
@@ -1180,7 +1180,7 @@ interface VaultsApi @0xedf2635fbf020e51 {
   # Keep every piece and the catalog in a folder or below an S3 prefix too.
   # `vaults.add`. For the operator.
   sync @2 (request :VaultsSyncRequest) -> Vault;
-  # Pack the open buckets now, and bring the vault up to date. Each piece can cost a fee.
+  # Pack the open buckets now, and bring the vault up to date. With a network, each piece can cost a fee.
   # `vaults.sync`. For the operator.
   check @3 (request :VaultsCheckRequest) -> Vault;
   # Read all files of the vault, and write the damaged ones again.
@@ -1188,6 +1188,9 @@ interface VaultsApi @0xedf2635fbf020e51 {
   remove @4 (request :VaultsRemoveRequest);
   # Stop using a vault. Its files stay.
   # `vaults.remove`. For the operator.
+  prune @5 (request :VaultsPruneRequest) -> VaultPrune;
+  # Free the room of all that is no longer needed now, instead of after 30 days. `weir recover --at` then finds no earlier state in this vault.
+  # `vaults.prune`. For the operator.
 }
 
 interface WalletsApi @0x9deec89d000b78ef {
@@ -1246,7 +1249,7 @@ interface WarmApi @0xfbed2fb42eb92be2 {
   # Send USDFC, or all FIL, from the wallet of warm storage.
   # `warm.send`. For the operator.
   end @5 (request :WarmEndRequest) -> WarmAccount;
-  # End the rent of a node that has no data left, and withdraw the funds. It gives up the catalog, so the seed words no longer recover users, keys or settings. The node ends its data sets, and withdraws the funds as they become free. New data or a deposit reverts that.
+  # End the rent of a node that has no data left, or has all of it in a vault, and withdraw the funds. Without data it gives up the catalog, so the seed words no longer recover users, keys or settings, and new data reverts it. With data, a copy is given up only after the vault's file of it was read back, and the node goes on with its vaults alone. The node ends its data sets, and withdraws the funds as they become free. A deposit reverts that.
   # `warm.end`. For the operator.
 }
 
@@ -1518,7 +1521,7 @@ struct CidWithDeals @0xa9f3190dc6b226ca {
   scheduler @14 :Text;
   hotLeft @15 :List(Text);
   deals @16 :List(DealBrief);
-  verdict @17 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @17 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @18 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @19 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem @20 :Problem; # Why the data cannot become safe.
@@ -1557,7 +1560,7 @@ struct CidWithProposals @0x88906949497bfa65 {
   proposals @16 :List(Deal);
   selections @17 :List(Selection); # Which providers were selected, and why the others were not.
   unverified @18 :Bool; # The CID was imported by a deal's label, and the piece has not been read.
-  verdict @19 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @19 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @20 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @21 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem @22 :Problem; # Why the data cannot become safe.
@@ -1821,6 +1824,10 @@ struct ClusterRemoveRequest @0xd027a767cfabd44c {
   dryRun @2 :Bool; # Check the member's copies, and remove nothing.
 }
 
+struct ClusterResumeRequest @0x83d4afcbb7e26f6d {
+  abandonProviders @0 :Bool; # After a recovery without the chain, go on with the vaults alone. The copies at providers are no longer checked or renewed, their rent runs on until the deposit is used up, and what only they have stays lost to this node.
+}
+
 struct ClusterSetPolicyRequest @0xd60c6b19d8f66274 {
   name @0 :Text; # The setting, such as budget.
   value @1 :Text; # Required. As in a configuration file, such as 10FIL/30d.
@@ -1997,7 +2004,7 @@ struct CollectionWithVerdict @0xf79f4d77e032d77d {
   size @6 :UInt64;
   cid @7 :Text;
   committed @8 :Int64;
-  verdict @9 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @9 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @10 :Problem; # Why the data cannot become safe.
   encryption @11 :Text; # One of: inherit, on, off.
   storage @12 :Text; # One of: inherit, market, warm.
@@ -2328,7 +2335,7 @@ struct Content @0xf2eef15283df9d76 {
   providers @23 :List(Text);
   excludeProviders @24 :List(Text);
   allowPadding @25 :Bool;
-  verdict @26 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @26 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   encryption @27 :Text; # One of: inherit, on, off.
   storage @28 :Text; # One of: inherit, market, warm.
   ipfsIndexing @29 :Bool;
@@ -2377,7 +2384,7 @@ struct ContentWithDeals @0xdf477917d5398be1 {
   allowPadding @25 :Bool;
   deals @26 :List(DealBrief);
   pieces @27 :List(Text);
-  verdict @28 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @28 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   encryption @29 :Text; # One of: inherit, on, off.
   storage @30 :Text; # One of: inherit, market, warm.
   ipfsIndexing @31 :Bool;
@@ -2424,7 +2431,7 @@ struct ContentWithPlacements @0xf2bdd7be2d3ea875 {
   ipfsIndexing @28 :Bool;
   deals @29 :List(DealBrief);
   pieces @30 :List(Text);
-  verdict @31 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @31 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @32 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @33 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   paths @34 :List(CollectionPath); # Its current paths in collections.
@@ -2699,7 +2706,7 @@ struct DatasetDetails @0xf0e817bb4c3bc642 {
   bytesGenerated @18 :UInt64;
   skipped @19 :UInt64; # Paths that the current scan left out.
   index @20 :Text; # The root of the index; empty until the first preparation completes.
-  verdict @21 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @21 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   noStore @22 :Bool;
   ipns @23 :Text; # The IPNS name of a public data set's index.
   publicationProblem @24 :Text; # Why exporting a CAR or publishing the index fails.
@@ -2806,7 +2813,7 @@ struct DatasetWithVerdict @0xcdb1a596cdbe6918 {
   bytesGenerated @18 :UInt64;
   skipped @19 :UInt64; # Paths that the current scan left out.
   index @20 :Text; # The root of the index; empty until the first preparation completes.
-  verdict @21 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @21 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @22 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @23 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   risk @24 :Problem; # Why it is at risk or lost. `problem` is that of the preparation.
@@ -3637,7 +3644,7 @@ struct Explanation @0xc2b90622755379cf {
   id @0 :Text;
   state @1 :Text; # One of: stored, in_bucket, packed, proposed, published, active, degraded, failed, removed.
   safe @2 :Bool; # Every copy is active, final and sound.
-  verdict @3 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @3 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @4 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @5 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   sentences @6 :List(Text);
@@ -4251,7 +4258,7 @@ struct FolderSummary @0xf6f4dcb589119f27 {
   size @1 :UInt64;
   offloaded @2 :UInt64; # The number of files that only providers have.
   modified @3 :Int64; # When the newest file was stored.
-  verdict @4 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @4 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @5 :Problem; # Why the data cannot become safe.
   asOf @6 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @7 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
@@ -4834,7 +4841,7 @@ struct NameRecovery @0xe6be77da6587c2d2 {
 }
 
 struct NameSummary @0xba983069a6b7008a {
-  verdict @0 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @0 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   problem @1 :Problem; # Why the data cannot become safe.
   files @2 :UInt64;
   size @3 :UInt64;
@@ -4965,6 +4972,7 @@ struct Node @0xed9541d15c3c3189 {
   config @15 :List(NodeConfig); # The settings in force. Only for the operator.
   s3Url @16 :Text; # The endpoint of the S3 API; empty if it is off.
   apiUrl @17 :Text; # The setting `api-url`, with which links to this node begin.
+  needsVault @18 :Bool; # The node has no network, and keeps its data in vaults.
 }
 
 struct NodeChain @0xb162f51a60acc20d {
@@ -5078,9 +5086,9 @@ struct Piece @0xb8f8144348b84ac0 {
 }
 
 struct PieceCheck @0xe4ecdb3ea6565e38 {
-  readable @0 :Bool; # At least one provider returned the blocks.
+  readable @0 :Bool; # At least one provider returned the blocks, or without a network a vault.
   detail @1 :Text; # Why none did.
-  verdict @2 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @2 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @3 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @4 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem @5 :Problem; # Why the data cannot become safe.
@@ -6265,6 +6273,7 @@ struct RunSafety @0xb82805af217ec2c6 {
   awaitsCatalog @6 :Bool; # The files of that run are safe, but no readable part of the catalog has it.
   recoverable @7 :SyncRun; # The newest run that they would bring back whole from at least one copy.
   shortfall @8 :Text; # What that run lacks, as a sentence. Empty if it is safe, or if it only follows the safe one in the usual way.
+  holders @9 :Text; # Without a network, the vaults that have the safe run, as in `main and spare`.
 }
 
 struct S3Key @0xdf2fdc0d0853a3eb {
@@ -6448,7 +6457,7 @@ struct SkippedPathsRecord @0x9d17c0a7551ffccc {
 }
 
 struct Status @0xe3ea857dcc7b34b7 {
-  verdict @0 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @0 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @1 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @2 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   contents @3 :Sum;
@@ -6462,6 +6471,7 @@ struct Status @0xe3ea857dcc7b34b7 {
   topUp @11 :TopUp; # What to pay for warm storage, where, and by when. Only for the operator, and while there are costs.
   userCollections @12 :CollectionTotals; # The collections of all owners but the caller. Only for the operator.
   quota @13 :QuotaUse; # What the caller may store and has stored, in bytes. Null without a quota.
+  needsVault @14 :Bool; # The node has no network, and keeps its data in vaults.
 }
 
 struct StoreCheck @0x8f2e22f3bac3463a {
@@ -6558,7 +6568,7 @@ struct Sum @0xcf850abf306ac7f2 {
 
 struct Summary @0xadcfdb9147ba6cc8 {
   contents @0 :Sum;
-  verdict @1 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @1 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   safe @2 :Sum; # Contents whose deals are all active and sound.
   onTheirWay @3 :Sum; # Contents whose deals are being made or replaced.
   none @4 :Sum; # All other contents.
@@ -6968,7 +6978,7 @@ struct UserWithUsage @0xff4e923b537ce608 {
   cost @23 :Text; # The user's share of the price of the current market deals, in attoFIL.
   rent @24 :Text; # The user's share of the rent of warm copies, in attoUSDFC per month.
   lastWrite @25 :Int64; # When the user last stored a file or completed a run; 0 if never.
-  verdict @26 :Text; # Whether the data is safe with providers. One of: safe, in-progress, unprotected, at-risk, lost.
+  verdict @26 :Text; # Whether the data is safe with providers, or without a network in a vault. One of: safe, in-progress, unprotected, at-risk, lost.
   asOf @27 :Int64; # The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil @28 :Int64; # When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem @29 :Problem; # Why the data cannot become safe.
@@ -7139,10 +7149,22 @@ struct Vault @0x8bb3985da20a72d2 {
   keepAll @16 :Bool;
   expectEvery @17 :UInt64 = 2592000; # In seconds.
   warnings @18 :List(Text); # About its place; only in the response that adds it.
+  upToDate @19 :Bool; # It has the newest run of every collection and every upload, of all that it takes.
+  lacks @20 :List(Text); # Otherwise, some of what it lacks, as in `the newest run of home`.
+  lostFiles @21 :List(Text); # Up to 20 of the files that it cannot bring back, because their pieces are damaged or gone.
+  sharesDisk @22 :Text; # The node's folder or a backup's source, if that is on the same file system.
+  pruning @23 :Bool; # A requested prune has not ended.
 }
 
 struct VaultList @0x9378d41ff496371e {
   items @0 :List(Vault);
+}
+
+struct VaultPrune @0x80afe3fc984ff969 {
+  files @0 :UInt64; # The pieces and the parts of the catalog that are no longer needed.
+  size @1 :UInt64; # Their size. In bytes.
+  repackedPieces @2 :UInt64; # Without a network, the pieces that are repacked for their dead bytes.
+  deadSize @3 :UInt64; # About how much that frees. In bytes.
 }
 
 struct VaultRun @0xd4ef4c94a54612fb {
@@ -7150,11 +7172,12 @@ struct VaultRun @0xd4ef4c94a54612fb {
   owner @1 :Text; # Its owner.
   run @2 :UInt64; # The number of the run.
   ended @3 :Int64; # When the run ended.
+  started @4 :Int64; # When it began, which is the time that names it.
 }
 
 struct VaultsAddRequest @0xd4bb985e1616471e {
   name @0 :Text; # Required. Up to 32 letters, digits, '-' and '_'.
-  place @1 :Text; # Required. An absolute path on the node's machine, or s3://BUCKET/PREFIX. It must be empty, or a vault of this seed.
+  place @1 :Text; # Required. An absolute path on the node's machine, or s3://BUCKET/PREFIX. It must be empty, or a vault of this seed. A vault that the node has is moved there.
   allowPlain @2 :Bool; # Also take the pieces that are not encrypted.
   keepAll @3 :Bool; # Never delete a file in it.
   expectEvery @4 :UInt64 = 2592000; # Warn when it has been absent for this long (default: 30d). In seconds.
@@ -7164,12 +7187,19 @@ struct VaultsCheckRequest @0x94493f9423baa037 {
   name @0 :Text; # The vault's name.
 }
 
+struct VaultsPruneRequest @0xc90641b04f7fffb4 {
+  name @0 :Text; # The vault's name.
+  dryRun @1 :Bool; # Only show what would be freed.
+}
+
 struct VaultsRemoveRequest @0xca6e8f6c83cae03d {
   name @0 :Text; # The vault's name.
+  force @1 :Bool; # Do so even if it has the only copy of some data.
 }
 
 struct VaultsSyncRequest @0xd6f5b7aab2c28a20 {
   name @0 :Text; # The vault's name.
+  takeOver @1 :Bool; # Write to a vault that has changes which this node lacks. Its catalog keeps them for 30 days.
 }
 
 struct WaitingChanges @0xb70095e3d56b3f04 {

@@ -2,13 +2,16 @@
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/file_system.hpp"
+#include "storage/vault/timed_calls.hpp"
 #include "storage/vault/vault_layout.hpp"
 #include "storage/vault/vault_store.hpp"
 
+#include <algorithm>
 #include <cerrno>
 
 #include <fcntl.h>
 #include <sys/stat.h>
+#include <sys/statvfs.h>
 
 namespace weir::vaults {
 
@@ -26,72 +29,145 @@ status sync_vault_folder(const fs::path& folder) {
   return os_error(errno, "The vault's folder could not be synced", folder);
 }
 
+result<file_sizes> list_vault_files(const fs::path& folder) {
+  file_sizes found;
+  std::error_code code;
+  for (fs::directory_iterator at{folder, code}, end; !code && at != end; at.increment(code)) {
+    std::error_code is_no_file;
+    if (const auto size = at->file_size(is_no_file); !is_no_file)
+      found.emplace(at->path().filename().string(), size);
+  }
+  if (code && code != std::errc::no_such_file_or_directory)
+    return os_error(code.value(), "The vault's folder could not be read", folder);
+  return found;
+}
+
+status prepare_vault_folder(const fs::path& root) {
+  for (const char* name : {unfinished_folder, pieces_folder, catalog_folder})
+    if (std::error_code code; fs::create_directory(root / name, code), code)
+      return os_error(code.value(), "The vault's folder could not be created", root / name);
+  WEIR_TRY(const auto left, list_vault_files(root / unfinished_folder));
+  for (const auto& [name, size] : left)
+    WEIR_CHECK(remove_file(root / unfinished_folder / name));
+  return sync_vault_folder(root);
+}
+
+result<place_state> probe_vault_folder(const fs::path& root) {
+  struct stat info {};
+  struct statvfs disk {};
+  if (::stat(root.c_str(), &info) != 0 || ::statvfs(root.c_str(), &disk) != 0)
+    return errno == ENOENT ? result<place_state>{place_state{.mark_stamp = 0}}
+                           : os_error(errno, "The vault's folder could not be read", root);
+  place_state found{info.st_dev, disk.f_fsid != 0 ? disk.f_fsid : info.st_dev, info.st_ino, 0};
+  if (disk.f_blocks != 0) { // some FUSE file systems state no size
+    found.free = std::uint64_t{disk.f_bavail} * disk.f_frsize;
+    found.capacity = std::uint64_t{disk.f_blocks} * disk.f_frsize;
+  }
+  if (::stat((root / mark_file).c_str(), &info) == 0)
+    found.mark_stamp = (info.st_ctim.tv_sec * 1'000'000'000 + info.st_ctim.tv_nsec) | 1;
+  return found;
+}
+
+status name_vault_file(const fs::path& unfinished, const fs::path& path) {
+  if (!rename_file(unfinished, path)) { // SMB may refuse to replace a file
+    WEIR_CHECK(remove_file(path));
+    WEIR_CHECK(rename_file(unfinished, path));
+  }
+  return sync_vault_folder(path.parent_path());
+}
+
+/// A call that moves bytes gets a second more for each megabyte.
+std::chrono::milliseconds limit_for_size(std::uint64_t size) {
+  return timed_calls::default_limit + std::chrono::milliseconds{size / 1000};
+}
+
 class folder_vault final : public vault_store {
 public:
-  explicit folder_vault(fs::path root) : root_{std::move(root)} {}
+  folder_vault(fs::path root, std::shared_ptr<const std::atomic<bool>> stopping)
+      : root_{std::move(root)}, calls_{root_.string(), std::move(stopping)} {}
 
   result<file_sizes> list(const std::string& folder) override {
-    file_sizes found;
-    std::error_code code;
-    for (fs::directory_iterator at{root_ / folder, code}, end; !code && at != end; at.increment(code)) {
-      std::error_code is_no_file;
-      if (const auto size = at->file_size(is_no_file); !is_no_file)
-        found.emplace(at->path().filename().string(), size);
-    }
-    if (code && code != std::errc::no_such_file_or_directory)
-      return os_error(code.value(), "The vault's folder could not be read", root_ / folder);
-    return found;
+    constexpr std::chrono::minutes long_listing{10}; // of many thousand files on a share
+    return calls_.run([path = root_ / folder] { return list_vault_files(path); },
+                      folder.empty() ? timed_calls::default_limit : long_listing);
   }
 
   status read(const std::string& name, std::uint64_t offset, std::span<std::uint8_t> out) override {
-    const auto path = root_ / name;
-    WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
-    WEIR_TRY(const auto size, read_at(file.get(), out, offset, path));
-    return size == out.size() ? status{} : fail(errc::corrupt, "The vault's file is truncated.", path.string());
-  }
-
-  status write(const std::string& name, const file_producer& produce) override {
-    const auto unfinished = root_ / unfinished_folder / make_uuid(), path = root_ / name;
-    auto written = write_synced(unfinished, produce);
-    if (written) {
-      crash_point("vault.file_written");
-      if (!rename_file(unfinished, path)) // SMB may refuse to replace a file
-        written = remove_file(path) ? rename_file(unfinished, path) : remove_file(path);
-    }
-    if (written)
-      return sync_vault_folder(path.parent_path());
-    std::ignore = remove_file(unfinished);
-    return written;
-  }
-
-  status remove(const std::string& name) override { return remove_file(root_ / name); }
-
-  status prepare() override {
-    for (const char* name : {unfinished_folder, pieces_folder, catalog_folder})
-      if (std::error_code code; fs::create_directory(root_ / name, code), code)
-        return os_error(code.value(), "The vault's folder could not be created", root_ / name);
-    WEIR_TRY(const auto left, list(unfinished_folder));
-    for (const auto& [name, size] : left)
-      WEIR_CHECK(remove_file(root_ / unfinished_folder / name));
-    return sync_vault_folder(root_);
-  }
-
-private:
-  static status write_synced(const fs::path& path, const file_producer& produce) {
-    WEIR_TRY(const auto file, open_descriptor(path, O_WRONLY | O_CREAT | O_EXCL));
-    WEIR_CHECK(produce([&](bytes_view data) { return write_all(file.get(), data, path); }));
-    WEIR_CHECK(sync_file(file.get(), path));
-    ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED); // a check then reads the disk
+    const std::shared_ptr data = std::make_shared_for_overwrite<std::uint8_t[]>(out.size()); // NOLINT(*-c-arrays)
+    const auto work = [path = root_ / name, offset, data, size = out.size()]() -> status {
+      WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
+      WEIR_TRY(const auto got, read_at(file.get(), {data.get(), size}, offset, path));
+      return got == size ? status{} : fail(errc::corrupt, "The vault's file is truncated.", path.string());
+    };
+    WEIR_CHECK(calls_.run(work, limit_for_size(out.size())));
+    std::copy_n(data.get(), out.size(), out.begin());
     return {};
   }
 
+  status write(const std::string& name, const file_producer& produce) override {
+    const auto unfinished = root_ / unfinished_folder / make_uuid();
+    auto written = write_synced(unfinished, produce);
+    if (written) {
+      crash_point("vault.file_written");
+      written = calls_.run([unfinished, path = root_ / name] { return name_vault_file(unfinished, path); });
+    }
+    if (!written)
+      std::ignore = calls_.run([unfinished] { return remove_file(unfinished); });
+    return written;
+  }
+
+  status remove(const std::string& name) override {
+    return calls_.run([path = root_ / name] { return remove_file(path); });
+  }
+
+  status prepare() override {
+    return calls_.run([root = root_] { return prepare_vault_folder(root); });
+  }
+
+  result<place_state> probe() override {
+    return calls_.run([root = root_] { return probe_vault_folder(root); });
+  }
+
+  status evict(const std::string& name) override {
+    return calls_.run([path = root_ / name]() -> status {
+      WEIR_TRY(const auto file, open_descriptor(path, O_RDONLY));
+      ::posix_fadvise(file.get(), 0, 0, POSIX_FADV_DONTNEED);
+      return {};
+    });
+  }
+
+private:
+  status write_synced(const fs::path& path, const file_producer& produce) const {
+    const auto file = std::make_shared<file_descriptor>();
+    WEIR_CHECK(calls_.run([file, path]() -> status {
+      WEIR_TRY(*file, open_descriptor(path, O_WRONLY | O_CREAT | O_EXCL));
+      return {};
+    }));
+    std::uint64_t size = 0;
+    const auto produced = produce([&](bytes_view data) {
+      size += data.size();
+      return calls_.run(
+          [file, path, own = bytes{data.begin(), data.end()}] { return write_all(file->get(), own, path); },
+          limit_for_size(size));
+    });
+    const auto finish = [file, path, produced] {
+      auto synced = produced ? sync_file(file->get(), path) : produced;
+      file->close(); // which can hang too
+      return synced;
+    };
+    const auto finished = calls_.run(finish, limit_for_size(size));
+    return produced ? finished : produced;
+  }
+
   fs::path root_;
+  timed_calls calls_;
 };
 
 } // namespace
 
-std::shared_ptr<vault_store> open_folder_vault(const fs::path& folder) {
-  return std::make_shared<folder_vault>(folder);
+std::shared_ptr<vault_store> open_folder_vault(const fs::path& folder,
+                                               std::shared_ptr<const std::atomic<bool>> stopping) {
+  return std::make_shared<folder_vault>(folder, std::move(stopping));
 }
 
 bool is_vault_folder(const std::string& path) {

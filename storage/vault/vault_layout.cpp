@@ -144,6 +144,7 @@ result<std::uint64_t> verify_piece(vault_store& store, const piece_file& file, s
     digest.update(data);
     return status{};
   };
+  WEIR_CHECK(store.evict(file.path()));
   WEIR_CHECK(stream_file(store, file.path(), file.size, add, check));
   if (!digest.matches(file) || (expected != 0 && digest.checksum() != expected))
     return fail(errc::corrupt, "The vault's file of piece " + file.piece.text() + " is damaged.", file.path());

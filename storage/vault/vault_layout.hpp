@@ -69,8 +69,8 @@ private:
   commp_stream commitment_;
 };
 
-/// Reads the whole file, and returns its checksum. It compares that with `expected`, or the bytes with the piece CID if
-/// `expected` is 0. errc::corrupt.
+/// Reads the whole file from the medium, and returns its checksum. It compares that with `expected`, or the bytes with
+/// the piece CID if `expected` is 0. errc::corrupt.
 result<std::uint64_t> verify_piece(vault_store& store, const piece_file& file, std::uint64_t expected,
                                    const std::function<status()>& check = {});
 

@@ -3,6 +3,7 @@
 #include "messages/types/bytes.hpp"
 #include "messages/types/result.hpp"
 
+#include <atomic>
 #include <cstdint>
 #include <filesystem>
 #include <functional>
@@ -19,7 +20,20 @@ using file_producer = std::function<status(const std::function<status(bytes_view
 /// The sizes of files, by their names within a folder.
 using file_sizes = std::map<std::string, std::uint64_t>;
 
-/// Thread-safe. Every call blocks.
+/// What the system knows of a vault's folder without reading the disk. A bucket has the defaults.
+struct place_state {
+  std::uint64_t device = 0;            ///< differs between the file systems that are mounted now; 0 without the folder
+  std::uint64_t volume = 0, inode = 0; ///< tell the folder from another that takes its place later
+  std::int64_t mark_stamp = 1;         ///< changes with the mark; 0 without one
+  std::uint64_t free = UINT64_MAX, capacity = 0;
+
+  bool has_mark() const { return mark_stamp != 0; }
+  bool is_same_folder(const place_state& other) const {
+    return volume == other.volume && inode == other.inode && mark_stamp == other.mark_stamp;
+  }
+};
+
+/// Thread-safe. Every call blocks. errc::unreachable if the place does not answer.
 class vault_store {
 public:
   virtual ~vault_store() = default;
@@ -35,10 +49,16 @@ public:
   /// Creates the subfolders, and deletes what interrupted writes have left. Nothing else creates a folder, so a write
   /// to an empty mount point fails.
   virtual status prepare() = 0;
+  /// It does not wake a sleeping disk.
+  virtual result<place_state> probe() { return place_state{}; }
+  /// Makes the next read of the file come from the medium.
+  virtual status evict(const std::string& /* name */) { return {}; }
 };
 
-/// Touches nothing. The store needs no links, modes or atomic replacement, which exFAT and SMB lack.
-std::shared_ptr<vault_store> open_folder_vault(const std::filesystem::path& folder);
+/// Touches nothing. The store needs no links, modes or atomic replacement, which exFAT and SMB lack. A call that
+/// hangs is given up after a minute, or once `stopping` is set.
+std::shared_ptr<vault_store> open_folder_vault(const std::filesystem::path& folder,
+                                               std::shared_ptr<const std::atomic<bool>> stopping = nullptr);
 
 /// Whether the folder has the layout of a vault. An ordinary folder costs one system call.
 bool is_vault_folder(const std::string& path);

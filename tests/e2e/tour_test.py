@@ -16,6 +16,7 @@ from support.cluster.fixture import Cluster
 from support.harness import check, run_tests, same_trees, write_tree
 from support.node.set_up import SEED_WORDS, seed_word
 from support.polling import eventually
+from support.recovery.vaults import other_disk
 from support.warm.devnet import WarmDevnet
 
 GUIDE = "docs/home-backup.md"
@@ -88,12 +89,23 @@ def the_backup_example_shows_real_output(folder: pathlib.Path) -> None:
             check_output(printed, shown)
 
 
+def the_guide_begins_with_a_disk(folder: pathlib.Path) -> None:
+    first_part = page_text(GUIDE).partition("\n## ")[0]
+    [block] = blocks_of(first_part)
+    check(len(block.splitlines()) < 5 and not re.search("Filecoin|provider", first_part), first_part)
+    write_tree(folder / "ann", FILES)
+    with other_disk() as disk, Terminal(folder / "ann") as terminal:
+        shown = terminal.paste(block.replace("/media/ann/usb", str(disk)), INIT_ANSWERS)
+    check(re.search(r"Safe as of .*, in main\.", shown) and not re.search("provider|payment|funds|FIL", shown), shown)
+    check((folder / "ann/letter.txt").read_bytes() == FILES["Documents/letter.txt"], "the file did not come back")
+
+
 def the_guide_goes_from_the_set_up_to_leaving(folder: pathlib.Path) -> None:
     first, second = folder / "first", folder / "second"
     write_tree(first, {**FILES, ".cache/x": b"x", ".ssh/id": b"key"})
     tomorrow = {"WEIR_DEVNET_CLOCK_OFFSET": f"{36 - time.gmtime().tm_hour}h"}  # at noon, whenever the test runs
     with Cluster(folder, 0) as network:
-        blocks: Iterator[str] = (on_devnet(block, network) for block in blocks_of(page_text(GUIDE)))
+        blocks: Iterator[str] = (on_devnet(block, network) for block in blocks_of(page_text(GUIDE))[1:])
         with Terminal(first) as terminal:
             fund(network, terminal.paste(next(blocks), INIT_ANSWERS))
             words = SEED_WORDS.search(terminal.screen)[0]
@@ -137,5 +149,6 @@ def the_guide_is_short_and_needs_no_internals(_: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     isolate()
-    run_tests([the_tour_runs_from_top_to_bottom, the_first_screen_names_each_system_with_a_real_command,
+    run_tests([the_guide_begins_with_a_disk,
+               the_tour_runs_from_top_to_bottom, the_first_screen_names_each_system_with_a_real_command,
                the_backup_example_shows_real_output, the_guide_goes_from_the_set_up_to_leaving, the_guide_is_short_and_needs_no_internals])

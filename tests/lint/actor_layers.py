@@ -21,6 +21,7 @@ DOMAINS = {  # lowest first, as in the architecture page
     "datasets": [REST, "replication"],
     "collections": ["folder_sync", REST],
     "recovery": [REST],
+    "vaults": [REST],
     "filecoin": ["wallet", "providers", "deals", "warm"],
     "ffs": [REST, "ffs_settings"],
     "accounts": ["credentials", "users"],

@@ -12,6 +12,7 @@ ALLOWED = {
     "actors/model/checks/copy_health.cpp",
     "actors/model/checks/failed_ranges.cpp",
     "actors/filecoin/warm/set_judge.cpp",
+    "actors/model/deals/piece_copies.cpp",
     # This puts it into words, with its dates.
     "actors/model/verdict/explain.cpp",
 }

@@ -52,6 +52,7 @@ inline constexpr access_row http_rows[] = {
     {"POST /api/v1/vaults", "o"},
     {"POST /api/v1/vaults/{name}/sync", "o"},
     {"POST /api/v1/vaults/{name}/check", "o"},
+    {"POST /api/v1/vaults/{name}/prune", "o"},
     {"DELETE /api/v1/vaults/{name}", "o"},
     {"GET /api/v1/debug/services", "o"},
     {"GET /api/v1/estimate", "ruo"},

@@ -19,12 +19,12 @@ test('an empty node teaches: what to do, and the command that does the same', as
   assert.equal(await page.locator('[role=alert]').count(), 0)
 })
 
-test('a vault says up to which run it is complete', async () => {
+test('a vault says what it has and lacks', async () => {
   const w = scenes.working()
-  w.vaults.push({ name: 'usb', place: '/media/usb', state: 'absent', problem: { code: 'none', message: '' }, size: 1 << 20, missing: 2, leftOut: 0,
-    seen: w.clock, checked: 0, runs: [{ collection: 'home', owner: 'local', run: 12, ended: w.clock }] })
+  w.vaults.push({ name: 'usb', place: '/media/usb', state: 'absent', problem: { code: 'none', message: '' }, size: 1 << 20, upToDate: false, lacks: ['2 pieces', 'the newest run of home'], leftOut: 0,
+    seen: w.clock, checked: 0, runs: [{ collection: 'home', owner: 'local', run: 12, started: w.clock }] })
   await show(w, '/')
-  await reads('section[aria-label=Vaults]', /usb: Absent.*lacks 2 pieces\s*Complete up to run 12 of home.*Not checked yet/s)
+  await reads('section[aria-label=Vaults]', /usb: Absent.*lacks 2 pieces, the newest run of home\s*Has home as of.*Not checked yet/s)
 })
 
 test('the overview says how much is safe, in one sentence', async () => {

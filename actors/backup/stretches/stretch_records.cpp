@@ -13,6 +13,7 @@
 #include "actors/model/encryption/data_reduction.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/gate/reused_parts.hpp"
+#include "actors/model/vaults/vault_access.hpp"
 #include "actors/store/content/changes.hpp"
 #include "actors/store/holdings/usage.hpp"
 #include "actors/store/pieces/reuse_checks.hpp"
@@ -120,7 +121,8 @@ result<file_settings> read_file_settings(const domain& d, const records::reader&
   WEIR_CHECK(collections::inherit_settings(d, state, into.id, file.model));
   WEIR_TRY(const bool encrypts, resolves_to_encryption(state, d.archive.get(), file.model.encryption));
   WEIR_TRY(const auto settings, effective_archive_settings(state, d.archive.get()));
-  if (!encrypts || !settings.catalog || !file.model.providers.is_warm() || file.model.copies == 0)
+  if (!encrypts || !settings.has_catalog() || !(settings.needs_vault || has_providers(d))
+      || !file.model.providers.is_warm() || file.model.copies == 0)
     return unavailable;
   file.model.encryption = encryption_choice::on;
   WEIR_TRY(const auto keys, current_keys(*d.archive));

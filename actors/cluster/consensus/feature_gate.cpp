@@ -65,6 +65,15 @@ void drop_new_fields([[maybe_unused]] R& record) {
   } else if constexpr (std::same_as<R, provider>) {
     record.failures = 0;
     record.is_failing = false;
+  } else if constexpr (std::same_as<R, archive_settings>) { // without these, a vault makes nothing safe
+    record.needs_vault = false;
+  } else if constexpr (std::same_as<R, vaults::stored_piece>) {
+    record.is_named = false;
+  } else if constexpr (std::same_as<R, vaults::vault>) {
+    record.through = {};
+    record.failed = {};
+    record.lost_files.clear();
+    record.carried.clear();
   }
 }
 

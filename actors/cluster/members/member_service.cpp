@@ -6,6 +6,7 @@
 #include "actors/model/credentials/makers.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/replicas/components.hpp"
+#include "actors/model/warm/leaving.hpp"
 #include "messages/support/log.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -121,12 +122,14 @@ task<leader_view> transfer(const request_context& c, const transfer_request& q) 
   co_return leader_view{elected.value.id, elected.value.name};
 }
 
-task<nothing> resume_payments(const request_context& c, const resume_payments_request& /*q*/) {
-  return c.commit([](const records::reader& newest) -> result<transaction_builder> {
+task<nothing> resume_payments(const request_context& c, const resume_payments_request& q) {
+  return c.commit([abandons = q.abandons_providers](const records::reader& newest) -> result<transaction_builder> {
     WEIR_TRY(const auto pause, newest.find<payment_pause>(payment_pause::key));
-    if (is_node_read_only(newest))
-      return fail(errc::precondition, read_only_node);
-    transaction_builder t;
+    if (is_node_read_only(newest) != abandons)
+      return fail(errc::precondition,
+                  abandons ? "The node was not recovered without its chain. `weir warm end` leaves its providers."
+                           : read_only_node);
+    WEIR_TRY(auto t, abandons ? warm::abandon_providers(newest) : transaction_builder{});
     if (pause)
       t.remove(*pause).say(event_kind::payments_resumed, "cluster");
     return t;

@@ -90,7 +90,13 @@ struct transfer_request {
 struct resume_payments_request {
   static constexpr auto service = service_ids::members;
   using response = nothing;
-  static void describe(schema::builder& /*f*/) {}
+  bool abandons_providers = false;
+  void describe(schema::builder& f) {
+    f("abandonProviders", abandons_providers,
+      "After a recovery without the chain, go on with the vaults alone. The copies at providers are no longer checked "
+      "or renewed, their rent runs on until the deposit is used up, and what only they have stays lost to this node.")
+        .since(10);
+  }
 };
 
 struct rebalance_request {

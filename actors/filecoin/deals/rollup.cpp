@@ -38,11 +38,11 @@ public:
 private:
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {deal_intended,    deal_proposed,    deal_rejected,     deal_published,  deal_activated,
-            deal_active,      deal_failed,      deal_slashed,      deal_expired,    deal_reverted,
-            piece_built,      piece_problem,    content_changed,   content_removed, content_failed,
-            content_wanted,   content_requeued, deal_checked,      deal_unhealthy,  piece_restored,
-            content_restored, store_damaged,    deletion_released, vault_piece,     vault_removed};
+    return {deal_intended,   deal_proposed,   deal_rejected,    deal_published, deal_activated,    deal_active,
+            deal_failed,     deal_slashed,    deal_expired,     deal_reverted,  piece_built,       piece_problem,
+            content_changed, content_removed, content_failed,   content_wanted, content_requeued,  deal_checked,
+            deal_unhealthy,  piece_restored,  content_restored, store_damaged,  deletion_released, vault_piece,
+            vault_removed,   vault_changed,   archive_changed};
   }
 
   status start(const records::reader& state) override {
@@ -56,8 +56,11 @@ private:
 
   void on_event(const event& e) override {
     using enum event_kind;
-    if (e.kind == vault_removed)
-      return mark(all_pieces_to_roll);
+    if (e.kind == vault_removed || e.kind == vault_changed || e.kind == archive_changed) {
+      if (e.kind == vault_removed || !fact_of(e, "holders").empty())
+        mark(all_pieces_to_roll);
+      return;
+    }
     if (e.kind == piece_built || e.kind == piece_problem || e.kind == piece_restored || e.kind == store_damaged
         || e.kind == vault_piece)
       return mark_piece(cid_of(e.subject), false);

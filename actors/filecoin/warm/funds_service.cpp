@@ -53,7 +53,7 @@ private:
   /// New data needs the catalog again. This also covers data that arrived while the rent was being ended.
   task<nothing> resume_for_new_data() {
     WEIR_CO_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
-    is_ended_ = settings.is_rent_ended;
+    is_ended_ = settings.is_rent_ended && !settings.has_left_network;
     if (!is_ended_)
       co_return nothing{};
     WEIR_AWAIT(const bool is_needed, run_blocking(pool_lane::read, [state = newest()] { return has_data(*state); }));

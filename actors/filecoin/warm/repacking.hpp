@@ -5,6 +5,7 @@
 #include "actors/support/service/service_id.hpp"
 #include "messages/actors/fetch.hpp"
 
+#include <chrono>
 #include <memory>
 
 namespace weir {
@@ -18,7 +19,19 @@ inline constexpr service_id warm_repacking{"warm_repacking", actor_placement::le
 
 namespace weir::warm {
 
-/// Starts the repacking. The service `move_completion` finishes it. `fetcher` is null without a network.
+struct repacking_outlook {
+  std::uint64_t pieces = 0, dead = 0; ///< the bytes that they no longer need
+};
+
+/// Begins to repack every piece with dead bytes now, if the node keeps its data in vaults alone.
+struct repack_for_room {
+  static constexpr auto service = service_ids::warm_repacking;
+  static constexpr std::chrono::hours timeout{48};
+  using response = repacking_outlook;
+  bool is_dry_run = false;
+};
+
+/// Starts the repacking. The service `move_completion` finishes it.
 std::shared_ptr<service> make_repacking_service(std::shared_ptr<piece_shelf> shelf, fetcher_actor fetcher,
                                                 piece_options options);
 

@@ -5,6 +5,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/pieces/compressed_share.hpp"
 #include "actors/model/pieces/split_contents.hpp"
@@ -22,6 +23,9 @@ namespace {
 constexpr epoch_delta one_year = 365 * epochs_per_day;
 /// A removed content keeps its record for longer than this, so a younger piece without one has no dead bytes.
 constexpr epoch_delta min_removal_memory = 60 * epochs_per_day;
+
+/// Less is not worth a new piece in a vault, unless it is pruned.
+constexpr std::uint64_t min_freed_room = 64 << 10;
 
 epoch removal_epoch(const content& c) {
   const auto found = std::ranges::find(c.life, static_cast<std::uint8_t>(content_state::removed), &moment::state);
@@ -102,11 +106,13 @@ private:
   double weights_ = 0, sum_ = 0;
 };
 
-/// The size of one warm copy. 0 if there is none, or if a copy is still on its way.
-result<std::uint64_t> settled_rented_size(const records::reader& state, const piece& p) {
+/// The size of one warm copy, or of a vault's. 0 if there is none, or if a copy is still on its way.
+result<std::uint64_t> settled_rented_size(const records::reader& state, const piece& p, bool is_in_vaults) {
   std::uint64_t size = 0;
-  if (p.state != weir::piece_state::placed || !p.providers.is_warm())
+  if (p.state != weir::piece_state::placed || !(p.providers.is_warm() || is_in_vaults))
     return size;
+  if (is_in_vaults)
+    return p.payload_size;
   WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
   for (const auto& d : deals) {
     if (is_good(d.state) && d.state != deal_state::active)
@@ -129,15 +135,15 @@ result<std::uint64_t> min_part_size(const records::reader& state, const cid& pie
 
 /// Adds the bytes of the split contents to the live ones. Returns false if the piece is not known to be sparse.
 result<bool> add_part_size(const domain& env, const records::reader& state, const piece& p, std::uint64_t size,
-                           sparse_piece& sparse, piece_review& review) {
+                           std::uint64_t max_live, sparse_piece& sparse, piece_review& review) {
   WEIR_TRY(const auto min_size, min_part_size(state, p.cid, *sparse.split.begin()));
-  if (2 * (sparse.live + compressed_share(p, min_size)) >= size)
+  if (sparse.live + compressed_share(p, min_size) >= max_live)
     return false;
   WEIR_TRY(const auto measured, find_part_size(env, p.cid, sparse.split));
   review.needs_measure = !measured;
   review.may_change_soon = review.may_change_soon || !measured || measured->is_outdated;
   sparse.live += measured ? compressed_share(p, measured->bytes) : size;
-  return 2 * sparse.live < size;
+  return sparse.live < max_live;
 }
 
 } // namespace
@@ -155,17 +161,22 @@ result<bool> seems_mostly_live(const records::reader& state, const piece& p) {
   return 2 * live >= size;
 }
 
-result<piece_review> review_piece(const domain& env, const cid& piece_id) {
+result<piece_review> review_piece(const domain& env, const cid& piece_id, bool is_pruning) {
   const auto newest = env.look();
   const auto& state = *newest;
   const auto now = env.clock->now();
   WEIR_TRY(const auto found, state.get<piece>(piece_id));
   const auto& p = found.value;
   WEIR_TRY(const auto prices, recorded_prices(state));
-  WEIR_TRY(const auto rented, settled_rented_size(state, p));
-  piece_review review{.may_change_soon = !prices || rented == 0};
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+  WEIR_TRY(const auto rented, settled_rented_size(state, p, is_in_vaults));
+  piece_review review{.may_change_soon = !(prices || is_in_vaults) || rented == 0};
   auto size = std::min(rented, p.payload_size);
-  if (review.may_change_soon || !pays_own_removal(*prices, size, now - p.created_at))
+  const auto is_worth_it = [&](std::uint64_t dead, epoch since) {
+    return is_in_vaults ? is_pruning || dead >= min_freed_room : pays_own_removal(*prices, dead, now - since);
+  };
+  const auto max_live_of = [is_pruning](std::uint64_t all) { return all - all / (is_pruning ? 20 : 2); };
+  if (review.may_change_soon || !is_worth_it(size, p.created_at))
     return review;
 
   sparse_piece sparse{piece_id};
@@ -183,7 +194,8 @@ result<piece_review> review_piece(const domain& env, const cid& piece_id) {
     has_removed = has_removed || is_removed || part == old_part;
     if (part == old_part)
       continue;
-    if (const auto at = removal_epoch(c->value); is_removed && (at == no_epoch || now - at >= repacking_delay)) {
+    if (const auto at = removal_epoch(c->value);
+        is_removed && (is_pruning || at == no_epoch || now - at >= repacking_delay)) {
       removals.add(c->value, std::max(at, p.created_at));
       continue;
     }
@@ -196,7 +208,7 @@ result<piece_review> review_piece(const domain& env, const cid& piece_id) {
         !is_measured && roots.insert(c->value.cid).second ? compressed_share(p, max_packed_size(c->value)) : 0;
     review.may_change_soon = review.may_change_soon || is_removed;
     WEIR_TRY(const bool is_bound, is_bound_to_piece(state, c->value));
-    if (2 * sparse.live >= size || (!is_removed && (is_bound || (at.value.parts != 1 && !is_measured))))
+    if (sparse.live >= max_live_of(size) || (!is_removed && (is_bound || (at.value.parts != 1 && !is_measured))))
       return piece_review{.may_change_soon = review.may_change_soon};
     if (is_removed)
       continue;
@@ -212,14 +224,16 @@ result<piece_review> review_piece(const domain& env, const cid& piece_id) {
   if (!sparse.split.empty()) {
     if (!has_removed && now - p.created_at < min_removal_memory)
       return review;
-    WEIR_TRY(const bool is_sparse, add_part_size(env, state, p, size, sparse, review));
+    WEIR_TRY(const bool is_sparse, add_part_size(env, state, p, size, max_live_of(size), sparse, review));
     if (!is_sparse)
       return review;
   }
   sparse.dead = size - sparse.live;
   sparse.dead_since = removals.value_or(p.created_at);
   const bool has_live = !review.contents.empty() || !sparse.split.empty();
-  if (has_live && pays_own_removal(*prices, sparse.dead, now - sparse.dead_since))
+  // What a piece needs beyond its contents is no gain, although it looks dead.
+  const bool has_dead = !is_in_vaults || has_removed || now - p.created_at >= min_removal_memory;
+  if (has_live && has_dead && is_worth_it(sparse.dead, sparse.dead_since))
     review.sparse = std::move(sparse);
   return review;
 }
@@ -271,6 +285,9 @@ repacking_gain gain_of_repacking(const price_list& prices, std::span<const spars
 
 result<bool> should_repack(const domain& env, const records::reader& state, std::span<const sparse_piece> pieces,
                            bool may_wait) {
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+  if (is_in_vaults)
+    return true;
   WEIR_TRY(const auto prices, recorded_prices(state));
   const auto now = env.clock->now();
   const auto gain = prices ? gain_of_repacking(*prices, pieces, 0, now) : repacking_gain::none;

@@ -1,5 +1,6 @@
 #pragma once
 // Which warm pieces are mostly dead, and when those whose contents go into one bucket are worth repacking together.
+// Without a network, the gain is the room in the vaults, and there are no fees.
 #include "actors/support/domain.hpp"
 #include "messages/types/warm.hpp"
 
@@ -42,8 +43,9 @@ struct piece_review {
   bool may_change_soon = false; ///< contents were just removed, or lack copies
 };
 
-/// Reads the contents of the piece, until half of it is found to be live.
-result<piece_review> review_piece(const domain& env, const cid& piece_id);
+/// Reads the contents of the piece, until half of it is found to be live. With `is_pruning`, a removed content is dead
+/// at once, and a twentieth of dead bytes is enough.
+result<piece_review> review_piece(const domain& env, const cid& piece_id, bool is_pruning = false);
 /// Whether groups of contents fill half of the piece. Unlike `review_piece`, it counts equal contents several times.
 result<bool> seems_mostly_live(const records::reader& state, const piece& p);
 /// errc::changed unless the contents of a review can still leave their piece.

@@ -5,8 +5,10 @@
 #include "actors/filecoin/warm/sparse_pieces.hpp"
 #include "actors/filecoin/warm/warm_service_base.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/lifecycle/piece_move.hpp"
 #include "actors/model/pieces/borrowed.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 #include "actors/store/pieces/leaving_contents.hpp"
 #include "actors/store/pieces/part_mover.hpp"
@@ -19,6 +21,7 @@ namespace {
 
 constexpr const char* sparse_item = "sparse";
 constexpr const char* measure_item = "measure";
+constexpr const char* prune_item = "prune";
 /// One move holds the files of pieces up to this size, and its old pieces need up to eight requests for removal.
 constexpr std::uint64_t max_bytes_per_move = 8ULL << 30;
 constexpr std::size_t max_pieces_per_move = 8 * max_pieces_per_removal;
@@ -62,7 +65,9 @@ public:
       : service_base{{.events = {event_kind::content_removed, event_kind::piece_placed},
                       .contents = content_events::per_set},
                      {}},
-        shelf_{std::move(shelf)}, fetcher_{std::move(fetcher)}, options_{options} {}
+        shelf_{std::move(shelf)}, fetcher_{std::move(fetcher)}, options_{options} {
+    serve(&warm_repacking_service::on_prune);
+  }
 
 private:
   status start(const records::reader& state) override {
@@ -74,7 +79,15 @@ private:
     });
   }
 
-  static bool is_rented(const piece& p) { return p.providers.is_warm() && p.state != weir::piece_state::retired; }
+  bool is_in_vaults() const {
+    const auto is_needed = needs_vault(*newest());
+    return is_needed && *is_needed;
+  }
+
+  /// Whether its dead bytes cost rent, or room in a vault.
+  bool is_rented(const piece& p) const {
+    return p.state != weir::piece_state::retired && (p.providers.is_warm() || is_in_vaults());
+  }
 
   void on_event(const event& e) override {
     const auto due = current_epoch() + repacking_delay;
@@ -90,12 +103,17 @@ private:
 
   /// Both pieces are rented until the move ends, so none begins while new copies may be refused.
   bool can_make_copies() const {
+    if (is_in_vaults()) {
+      const auto has_vault = vaults::has_attached_vault(*newest());
+      return !is_paused() && has_vault && *has_vault;
+    }
     const auto account = newest()->get<account_record>(account_record::key);
     return !is_paused() && env().is_chain_current() && account && !account->value.is_in_debt(current_epoch());
   }
 
   task<piece_review> read_review(const cid& id) const {
-    return run_blocking(pool_lane::read, [d = env(), id] { return review_piece(d, id); });
+    return run_blocking(pool_lane::read,
+                        [d = env(), id, is_pruning = is_pruning_] { return review_piece(d, id, is_pruning); });
   }
 
   task<bool> is_worth_moving(const std::vector<sparse_piece>& pieces, bool may_wait) const {
@@ -310,7 +328,49 @@ private:
     co_return nothing{};
   }
 
+  /// Reviews every piece as a prune does, and returns the sparse ones.
+  task<std::vector<sparse_piece>> review_all() {
+    WEIR_CO_TRY(const auto all, newest()->list<piece>());
+    std::vector<sparse_piece> found;
+    for (const auto& p : all) {
+      const auto review = [d = env(), id = p.value.cid] { return review_piece(d, id, true); };
+      WEIR_AWAIT(auto seen,
+                 is_rented(p.value) ? run_blocking(pool_lane::read, review) : task<piece_review>{piece_review{}});
+      if (seen.needs_measure) {
+        const std::set<cid> one{p.value.cid};
+        WEIR_AWAIT_CHECK(measure_parts(*this, mover().locator(), one));
+        WEIR_AWAIT(seen, run_blocking(pool_lane::read, review));
+      }
+      if (seen.sparse)
+        found.push_back(*std::move(seen.sparse));
+    }
+    co_return found;
+  }
+
+  task<repacking_outlook> on_prune(const request_context& /* c */, const repack_for_room& q) {
+    repacking_outlook outlook;
+    if (!is_in_vaults() || !can_make_copies())
+      co_return outlook;
+    WEIR_AWAIT(to_prune_, review_all());
+    for (const auto& each : to_prune_)
+      outlook = {outlook.pieces + 1, outlook.dead + each.dead};
+    if (!q.is_dry_run)
+      WEIR_AWAIT_CHECK(await_pass(prune_item));
+    co_return outlook;
+  }
+
+  task<nothing> prune() {
+    for (auto& each : std::exchange(to_prune_, {}))
+      sparse_[each.piece] = std::move(each);
+    is_pruning_ = true;
+    WEIR_AWAIT_RESULT(const auto done, decide());
+    is_pruning_ = false;
+    co_return done;
+  }
+
   task<nothing> reconcile(const std::string& key) override {
+    if (key == prune_item)
+      return prune();
     if (key == measure_item)
       return measure();
     return key == sparse_item ? decide() : update_review(cid_of(key));
@@ -320,6 +380,8 @@ private:
   fetcher_actor fetcher_;
   piece_options options_;
   std::optional<part_mover> mover_; ///< made on its first use, when the actor runs
+  std::vector<sparse_piece> to_prune_;
+  bool is_pruning_ = false;
   std::set<cid> unmeasured_;
   std::set<std::string> unreviewed_;   ///< since the start
   std::map<cid, sparse_piece> sparse_; ///< as of their last reviews

@@ -55,6 +55,8 @@ private:
     if (!has_sets_)
       return;
     using enum event_kind;
+    if (e.kind == archive_changed && !fact_of(e, "holders").empty())
+      return report_outcome("marking all warm pieces", start(*state));
     if (e.kind == deletion_released)
       return mark_piece(cid_of(fact_of(e, "piece")));
     if (e.kind == content_removed || e.kind == content_changed || e.kind == content_wanted)

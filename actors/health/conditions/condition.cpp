@@ -94,8 +94,10 @@ std::span<const condition_kind> condition_kinds() {
        "Remove the cause that the message names, and run `weir vault sync VAULT`."},
       {vault_read_only, "vault-read-only", warning,
        "A vault has changes that this node lacks, so nothing is written to it.",
-       "To get those changes, recover with `weir recover --vault`. Otherwise add a new vault, and remove this one."},
-      {vault_absent, "vault-absent", notice, "A vault is absent.", "Attach it. It catches up by itself."},
+       "To get those changes, recover with `weir recover --vault`. To go on without them, run `weir vault sync VAULT "
+       "--take-over`."},
+      {vault_absent, "vault-absent", notice, "A vault is absent.",
+       "Attach the disk of VAULT. It catches up by itself."},
       {deletion_held, "deletion-held", notice, "Deleted files keep their copies, because an earlier write is not safe.",
        "`weir status COLLECTION` shows why. To give up the copies all the same, run `weir store release COLLECTION`."},
       {state_unknown, "state-unknown", notice, "The node cannot tell whether its data is safe.",

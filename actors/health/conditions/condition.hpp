@@ -79,13 +79,14 @@ struct condition : attention_item {
   health::ageing ageing = health::ageing::none;
   std::int64_t delay_ms = max_delay_ms;
   health::severity aged_severity = health::severity::serious;
-  errc reason = errc::none;   ///< why a job or an upload has failed
-  bool is_pending = false;    ///< it is not listed before it has aged
-  bool is_users_own = false;  ///< a user's budget, job, sync or config causes it
-  bool was_reported = false;  ///< it has sent an alert
-  std::uint64_t progress = 0; ///< its ageing starts again whenever this number changes
-  std::uint64_t bytes = 0;    ///< with `count` and `pieces` its extent, whose growth ends a mute
-  std::string collection{};   ///< the name that alerts show
+  errc reason = errc::none;        ///< why a job or an upload has failed
+  bool is_pending = false;         ///< it is not listed before it has aged
+  bool is_users_own = false;       ///< a user's budget, job, sync or config causes it
+  bool is_of_needed_vault = false; ///< the node has no network, so this vault's trouble can cause other conditions
+  bool was_reported = false;       ///< it has sent an alert
+  std::uint64_t progress = 0;      ///< its ageing starts again whenever this number changes
+  std::uint64_t bytes = 0;         ///< with `count` and `pieces` its extent, whose growth ends a mute
+  std::string collection{};        ///< the name that alerts show
 
   /// Gives the cause the kind's code, severity and remedy. `key` tells conditions of one kind apart.
   static condition of(condition_code code, attention_item cause, const std::string& key = {});

@@ -1,6 +1,7 @@
 #include "actors/health/conditions/data_conditions.hpp"
 
 #include "actors/model/budgets/owner_budget_problem.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "messages/types/text.hpp"
 
 #include <algorithm>
@@ -169,7 +170,10 @@ condition waiting_condition(attention_item cause) {
   const bool is_unpacked = cause.kind == "bucket" || cause.is_unpacked;
   auto made = condition_of_cause(is_blocked ? condition_code::data_blocked : condition_code::data_waiting,
                                  std::move(cause), std::string{to_string(code)});
-  if (is_blocked) {
+  if (is_unprotected_cause(made.problem)) {
+    made.id = std::string{made.code} + ":no-vault";
+    made.remedy = "Add a vault that takes the data, on another disk: `weir vault add NAME DIR`.";
+  } else if (is_blocked) {
     made.ageing = ageing::calendar;
     made.remedy = remedy_for_block(made);
   } else if (wants_copies && is_unpacked && code != errc::no_network) {

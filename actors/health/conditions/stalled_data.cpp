@@ -3,6 +3,7 @@
 #include "actors/health/conditions/data_conditions.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "storage/records/groups/content_groups.hpp"
 
 #include <algorithm>
@@ -120,6 +121,10 @@ private:
         add(waiting_condition(waiting.cause));
       return {};
     }
+    constexpr epoch_delta max_wait_for_vault = 14 * epochs_per_day; // its disk may be attached only now and then
+    WEIR_TRY(const bool is_in_vaults, needs_vault(state_));
+    if (is_in_vaults && query_.head - p.created_at < max_wait_for_vault)
+      return {};
     WEIR_TRY(const auto all, deals_of_piece(state_, p.cid));
     const auto deals = deals_for(c.terms.own ? c.id : content_id{}, all);
     if (c.terms.own && !deals.empty()) // its terms can be much newer than its piece

@@ -65,9 +65,10 @@ public:
   result<outcome_findings> run(const archive_context* archive, bool has_chain) && {
     WEIR_TRY(const auto settings, effective_archive_settings(state_, archive));
     has_chain_ = has_chain;
-    uses_marks_ = has_chain && settings.catalog;
+    uses_marks_ = settings.needs_vault || (has_chain && settings.catalog);
     WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state_, archive, settings.catalog_storage));
-    if (const auto interval = settings.catalog_interval; uses_marks_ && !is_warm) // a run's names wait that long
+    if (const auto interval = settings.catalog_interval;
+        uses_marks_ && settings.catalog && !is_warm) // a run's names wait that long
       catalog_days_ = days_of((interval > 0 ? interval : recovery::default_catalog_interval) * epoch_seconds);
     WEIR_TRY(jobs_, queue::list_jobs(state_, std::nullopt));
     WEIR_TRY(const auto all, state_.list<collection>());
@@ -274,6 +275,8 @@ int rank_as_cause(const condition& c, const condition& effect) {
     return 1;
   if (is_service_of_backups(c) || c.type == deals_not_followed || c.type == chain_unreachable)
     return 2;
+  if (c.type == vault_absent || c.type == vault_failing || c.type == vault_read_only)
+    return c.is_of_needed_vault ? 2 : 0;
   const bool is_of_data = c.type == data_waiting || (c.type == data_at_risk && c.severity == severity::notice);
   return is_stale && is_of_data && (!c.is_users_own || c.owner == effect.owner) ? 3 : 0;
 }
@@ -287,15 +290,21 @@ result<outcome_findings> find_outcome_conditions(const records::reader& state, c
 
 void name_known_causes(std::vector<condition>& found) {
   for (auto& effect : found) {
-    if (effect.type != condition_code::backup_stale && effect.type != condition_code::data_stalled)
+    const bool waits_for_room = effect.type == condition_code::data_waiting && effect.name == "disk";
+    if (effect.type != condition_code::backup_stale && effect.type != condition_code::data_stalled && !waits_for_room)
       continue;
     const condition* best = nullptr;
     for (const auto& c : found)
       if (const auto rank = outcome_rules::rank_as_cause(c, effect);
-          rank != 0 && (best == nullptr || rank < outcome_rules::rank_as_cause(*best, effect)))
+          rank != 0 && (!waits_for_room || c.is_of_needed_vault)
+          && (best == nullptr || rank < outcome_rules::rank_as_cause(*best, effect)))
         best = &c;
     if (best != nullptr)
       effect.problem.message += " The likely cause: " + best->problem.message;
+    if (best != nullptr && waits_for_room) { // only a person can end that wait
+      effect.severity = severity::warning;
+      effect.remedy = best->remedy;
+    }
   }
 }
 

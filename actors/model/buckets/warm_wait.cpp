@@ -1,5 +1,6 @@
 #include "actors/model/buckets/warm_wait.hpp"
 
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/warm/costs.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -17,6 +18,7 @@ result<epoch_delta> warm_wait_for(const records::reader& state, const archive_co
 }
 
 result<std::vector<bucket>> waiting_warm_buckets(const records::reader& state, const owner_id& owner) {
+  WEIR_TRY(const bool is_free, needs_vault(state)); // then any piece may be small
   std::vector<bucket> open, found;
   WEIR_CHECK(state.each<bucket>([&](const records::stored<bucket>& b) {
     if (b.value.ready == bucket_ready::open && b.value.every == 0
@@ -27,7 +29,8 @@ result<std::vector<bucket>> waiting_warm_buckets(const records::reader& state, c
     bool waits = false;
     WEIR_CHECK(records::each_set_of_bucket(state, b.id, [&](const records::content_set& set) -> result<bool> {
       const auto& c = set.sample;
-      waits = c.state == content_state::in_bucket && c.providers.is_warm() && (owner.value.empty() || c.owner == owner);
+      waits = c.state == content_state::in_bucket && (is_free || c.providers.is_warm())
+              && (owner.value.empty() || c.owner == owner);
       return !waits;
     }));
     if (waits)

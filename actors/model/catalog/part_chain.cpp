@@ -4,6 +4,7 @@
 #include "actors/model/catalog/described_data.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "storage/filecoin/keystore.hpp"
@@ -31,7 +32,9 @@ public:
   }
 
   /// The seed cannot be replaced while its account has warm copies.
-  result<bool> has_paid(const deal& d) { return d.is_warm() ? result<bool>{true} : contains(d.client); }
+  result<bool> has_paid(const deal& d) {
+    return d.is_warm() || is_vault_copy(d) ? result<bool>{true} : contains(d.client);
+  }
 
 private:
   std::shared_ptr<const filecoin::keystore> keys_;
@@ -42,7 +45,7 @@ private:
 namespace {
 
 /// One copy is enough for a recovery, and an unpaid one can be read until it ends.
-constexpr auto tolerated_by_recovery = doubt::shared_operator | doubt::unpaid | doubt::missing;
+constexpr auto tolerated_by_recovery = doubt::shared_operator | doubt::unpaid | doubt::missing | doubt::of_vault_place;
 
 bool has_passed_retrieval_check(const deal& d) {
   return grade(d).counts(copy_stage::active, tolerated_by_recovery);
@@ -55,8 +58,10 @@ result<known_part> examine_part(const records::reader& state, const piece& p, co
   const bool is_own = survey.state && p.catalog.lineage == survey.state->value.lineage;
   known.as_of =
       is_own && p.created.value != 0 && p.catalog.time.value > p.created.value + day_ms ? p.created : p.catalog.time;
-  WEIR_TRY(const bool is_marker, holds_only_a_marker(state, p));
-  if (is_marker && p.providers.is_warm() && p.copies >= default_warm_copies) // it never gets more
+  const bool may_be_capped =
+      p.providers.is_warm() && p.copies >= default_warm_copies && p.state != piece_state::retired;
+  WEIR_TRY(const bool is_capped, may_be_capped ? holds_only_a_marker(state, p) : result<bool>{false});
+  if (is_capped) // a warm marker never gets more
     known.copies = std::max(p.copies, default_copies);
   const bool is_of_seed = p.cipher.seed == survey.seed;
   known.is_current = is_of_seed && survey.state && p.catalog.lineage == survey.state->value.lineage
@@ -193,7 +198,11 @@ result<catalog_survey> survey_catalog(const records::reader& state, const archiv
   }));
   survey.addresses = std::make_shared<seed_addresses>(archive.keys, survey.seed);
   WEIR_TRY(survey.is_payer_from_seed, survey.addresses->contains(survey.payer));
-  if (!survey.state)
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+  if (is_in_vaults) {
+    WEIR_TRY(survey.in_vaults, vaults::reach_of_vaults(state));
+  }
+  if (!survey.state || is_in_vaults)
     return survey;
 
   const auto add = [&](const piece& p) -> status {
@@ -269,7 +278,7 @@ const cid* find_rival(const catalog_survey& survey, const part_chain& chain) {
 result<bool> is_found_by_words(const records::reader& state, const catalog_survey& survey, const piece& p) {
   if (!p.encrypted || p.cipher.seed != survey.seed)
     return false;
-  WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
+  WEIR_TRY(const auto deals, copies_of_piece(state, p.cid));
   for (const auto& d : deals) {
     WEIR_TRY(const bool is_from_seed, survey.addresses->has_paid(d));
     if (is_from_seed && has_passed_retrieval_check(d))

@@ -5,6 +5,7 @@
 #include "actors/model/catalog/catalog_state.hpp"
 #include "actors/model/catalog/part_format.hpp"
 #include "actors/model/encryption/archive_context.hpp"
+#include "actors/model/vaults/vault_state.hpp"
 
 namespace weir::recovery {
 
@@ -39,7 +40,8 @@ struct catalog_survey {
   std::uint32_t own_copies = 0; ///< without `data_copies`, the same for the data that has terms of its own
   std::vector<known_part> parts;
   std::vector<catalog_check> foreign;
-  std::shared_ptr<seed_addresses> addresses; ///< a cache, so a survey is for one thread at a time
+  std::optional<vaults::catalog_reach> in_vaults; ///< set instead of `parts` if the data needs a vault
+  std::shared_ptr<seed_addresses> addresses;      ///< a cache, so a survey is for one thread at a time
 
   /// The copies that the piece of a part needs.
   std::uint32_t wanted_copies() const {

@@ -1,6 +1,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 
 #include "actors/model/contents/wanted_contents.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 
 #include <algorithm>
 #include <array>
@@ -20,14 +21,14 @@ void note(Record& r, State s, epoch at, unix_ms time) {
 
 template <class Count>
 bool everywhere(std::span<const deal_tally> parts, std::uint32_t copies, Count count) {
-  return std::all_of(parts.begin(), parts.end(), [&](const deal_tally& t) { return t.*count >= copies; });
+  return std::all_of(parts.begin(), parts.end(), [&](const deal_tally& t) { return t.*count >= t.needed(copies); });
 }
 
 } // namespace
 
 deal_tally tally(std::span<const deal> deals) {
   std::map<address, deal_state> best;
-  deal_tally t;
+  deal_tally t{.max_needed = needed_copies(deals, UINT32_MAX)};
   for (auto& d : deals) {
     if (!is_good(d.state))
       continue;
@@ -67,7 +68,7 @@ content_state station(content_state now, std::uint32_t copies, std::span<const d
 piece_state station(piece_state now, std::uint32_t copies, const deal_tally& deals) {
   if (now == piece_state::retired || copies == 0)
     return piece_state::retired;
-  if (deals.active >= copies)
+  if (deals.active >= deals.needed(copies))
     return piece_state::placed;
   return now == piece_state::built ? piece_state::built : piece_state::degraded;
 }

@@ -5,15 +5,16 @@
 #include "messages/types/event.hpp"
 #include "messages/types/records.hpp"
 
+#include <algorithm>
 #include <span>
 #include <vector>
 
 namespace weir {
 
 /// A failed read raises no alarm before the check that follows it. The end of a deal is the risk of its renewal. A
-/// termination raises none before it is final.
+/// termination raises none before it is final, and a vault may be in a drawer.
 inline constexpr doubt tolerated_by_verdict =
-    doubt::no_recent_check | doubt::failed_range | doubt::expired | doubt::missing;
+    doubt::no_recent_check | doubt::failed_range | doubt::expired | doubt::missing | doubt::away;
 
 /// Distinct providers of a piece whose best deal has come at least this far. A deal that is written off is left out.
 struct deal_tally {
@@ -22,8 +23,11 @@ struct deal_tally {
   std::uint32_t published = 0;
   std::uint32_t activated = 0;
   std::uint32_t active = 0;
-  std::uint32_t sound = 0;             ///< active, with no doubt but those that a verdict tolerates
-  std::uint32_t written_off_deals = 0; ///< active deals that no longer count; they may still hold the bytes
+  std::uint32_t sound = 0;               ///< active, with no doubt but those that a verdict tolerates
+  std::uint32_t written_off_deals = 0;   ///< active deals that no longer count; they may still hold the bytes
+  std::uint32_t max_needed = UINT32_MAX; ///< of such copies: see `needed_copies`
+
+  std::uint32_t needed(std::uint32_t wanted) const { return std::min(wanted, max_needed); }
 };
 
 deal_tally tally(std::span<const deal> deals);

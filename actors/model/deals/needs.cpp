@@ -1,5 +1,7 @@
 #include "actors/model/deals/needs.hpp"
 
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "storage/records/loose_contents.hpp"
 
 #include <algorithm>
@@ -11,7 +13,9 @@ bool awaits_bytes(const deal& d) {
 }
 
 result<bool> wants_deals(const records::reader& state, const piece& p, const deal_policy& policy, epoch now) {
-  WEIR_TRY(auto deals, deals_of_piece(state, p.cid));
+  WEIR_TRY(const auto deals, copies_of_piece(state, p.cid));
+  if (!deals.empty() && is_vault_copy(deals.front()))
+    return p.state != piece_state::retired && p.copies > 0 && tally(deals).good == 0;
   if (plan_deals(p, deals_for({}, deals), policy, now).wanted > 0)
     return true;
   WEIR_TRY(auto contents, records::loose_keys_of_piece(state, p.cid));
@@ -50,7 +54,7 @@ result<bool> is_wanted(const records::reader& state, const deal& d, const deal_p
 }
 
 result<bool> is_with_nobody(const records::reader& state, const cid& piece) {
-  WEIR_TRY(auto deals, deals_of_piece(state, piece));
+  WEIR_TRY(auto deals, copies_of_piece(state, piece));
   return std::none_of(deals.begin(), deals.end(), [](const deal& x) { return is_good(x.state); });
 }
 

@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 
 #include <algorithm>
 #include <map>
@@ -19,7 +20,8 @@ bool is_exempt_from_repair(const deal& d) {
 /// A first failure is no evidence yet: it is often transient, and may be this node's. Nor is a termination
 /// before it is final.
 constexpr doubt tolerated_by_repair = doubt::no_recent_check | doubt::failed_check | doubt::wrong_bytes
-                                      | doubt::failed_range | doubt::shared_operator | doubt::missing;
+                                      | doubt::failed_range | doubt::shared_operator | doubt::missing
+                                      | doubt::of_vault_place;
 
 bool may_return_bytes(const deal& d) {
   return is_good(d.state) && (is_exempt_from_repair(d) || !grade(d).has(doubt::unreadable));
@@ -37,7 +39,7 @@ bool is_lasting(const deal& d, epoch_delta renew_before, epoch now) {
 }
 
 copy_census count_copies(std::span<const deal> deals, epoch now) {
-  copy_census found;
+  copy_census found{.max_needed = needed_copies(deals, UINT32_MAX)};
   std::set<address> readable;
   for (const auto& d : deals) {
     if (d.state != deal_state::active)
@@ -75,7 +77,7 @@ bool are_replacements_futile(std::span<const deal> deals) {
 }
 
 result<bool> has_no_source(const records::reader& state, const cid& piece_id) {
-  WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
+  WEIR_TRY(const auto deals, copies_of_piece(state, piece_id));
   return std::ranges::none_of(deals, may_return_bytes);
 }
 

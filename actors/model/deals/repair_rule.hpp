@@ -21,9 +21,10 @@ bool is_lasting(const deal& d, epoch_delta renew_before, epoch now);
 
 /// What the deals of a piece are worth.
 struct copy_census {
-  std::uint32_t readable = 0; ///< providers with an active, lasting, paid copy that is not failing
-  bool is_unpaid = false;     ///< a copy will end for lack of money
-  bool is_stuck = false;      ///< a failing copy is not replaced: it is exempt, or replacements have stopped
+  std::uint32_t readable = 0;            ///< providers with an active, lasting, paid copy that is not failing
+  bool is_unpaid = false;                ///< a copy will end for lack of money
+  bool is_stuck = false;                 ///< a failing copy is not replaced: it is exempt, or replacements have stopped
+  std::uint32_t max_needed = UINT32_MAX; ///< see `needed_copies`
 
   bool ends_unpaid() const { return is_unpaid && readable == 0; }
 };
@@ -32,7 +33,7 @@ copy_census count_copies(std::span<const deal> deals, epoch now);
 /// Whether the last two rounds of replacements have bought only copies that could not be read back.
 bool are_replacements_futile(std::span<const deal> deals);
 
-/// Whether each deal of the piece has ended, or has failed its retrieval checks for seven days.
+/// Whether each copy of the piece has ended, or has failed its retrieval checks for seven days.
 result<bool> has_no_source(const records::reader& state, const cid& piece_id);
 
 /// Whether a part of a content can be read neither from its piece's file nor from a provider. The pieces in `built` are

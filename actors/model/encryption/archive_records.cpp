@@ -26,7 +26,7 @@ result<archive_settings> effective_archive_settings(const records::reader& state
       settings.warm_wait = archive->options.warm_wait;
     add_default_settings(settings, *archive);
   }
-  settings.catalog = settings.catalog && !settings.is_rent_ended;
+  settings.catalog = settings.catalog && !settings.is_rent_ended && !settings.needs_vault;
   return settings;
 }
 

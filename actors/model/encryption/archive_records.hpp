@@ -22,7 +22,7 @@ struct stored_limit {
 
 /// Stored, so that they hold for every member, after a start without the flags, and after a recovery.
 struct archive_settings {
-  static constexpr std::uint32_t version = 6;
+  static constexpr std::uint32_t version = 7;
   static constexpr const char* key = "node";
   bool encrypt = false;
   bool catalog = false;
@@ -36,6 +36,13 @@ struct archive_settings {
   bool data_reduction = false; ///< see data_reduction.hpp
   /// The operator has turned the setting off, so the default does not turn it on again.
   bool no_encrypt = false, no_catalog = false;
+  /// The node has a vault and no network, so its data needs a copy there: see piece_copies.hpp. The catalog with
+  /// providers is off meanwhile.
+  bool needs_vault = false;
+  bool has_left_network = false; ///< `weir warm end` has kept the data, and no deposit has followed
+
+  /// Whether providers or vaults get a catalog.
+  bool has_catalog() const { return catalog || needs_vault; }
 
   friend bool operator==(const archive_settings&, const archive_settings&) = default;
   template <class Self, class V>
@@ -52,6 +59,8 @@ struct archive_settings {
     v("dataReduction", s.data_reduction, 5);
     v("noEncrypt", s.no_encrypt, 6);
     v("noCatalog", s.no_catalog, 6);
+    v("needsVault", s.needs_vault, 7);
+    v("hasLeftNetwork", s.has_left_network, 7);
   }
 };
 

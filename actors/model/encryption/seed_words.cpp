@@ -30,7 +30,7 @@ result<bool> are_words_shown(const records::reader& state, const std::string& se
 result<problem> find_unshown_words(const records::reader& state, const archive_context* archive,
                                    const std::set<std::string>& in_use) {
   WEIR_TRY(const auto settings, effective_archive_settings(state, archive));
-  if (archive == nullptr || !archive->keys || (!settings.encrypt && !settings.catalog && in_use.empty()))
+  if (archive == nullptr || !archive->keys || (!settings.encrypt && !settings.has_catalog() && in_use.empty()))
     return problem{};
   const auto seed = archive->keys->seed();
   WEIR_TRY(const bool is_shown, seed ? are_words_shown(state, seed->id) : result<bool>{true});

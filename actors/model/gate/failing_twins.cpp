@@ -5,6 +5,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/verdict/piece_risks.hpp"
 
 #include <set>
@@ -46,7 +47,7 @@ result<std::set<cid>> find_unreadable_pieces(const records::reader& state, bool 
     WEIR_TRY(const auto p, state.find<piece>(id));
     if (!p || (p->value.local && p->value.problem.code != errc::corrupt))
       continue;
-    WEIR_TRY(const auto deals, deals_of_piece(state, id));
+    WEIR_TRY(const auto deals, copies_of_piece(state, id));
     if (tally(deals).sound == 0)
       found.insert(id);
   }

@@ -17,12 +17,13 @@ inline bool is_node_paused(const records::reader& state) {
 /// The reason of a pause that also ends when the chain shows that the restored records account for every deal.
 inline constexpr const char* paused_by_restore = "restore";
 
-/// The reason of a pause that never ends. The node's records know nothing of its later deals, so those would go
-/// unrenewed, and its history could outrank a newer one.
+/// The reason of a pause that ends only if the providers are abandoned. The node's records know nothing of its later
+/// deals, so those would go unrenewed, and its history could outrank a newer one.
 inline constexpr const char* recovery_without_chain = "recovery without a chain";
 inline constexpr const char* read_only_node =
-    "The node was recovered without its chain, so it only serves its data. To go on, "
-    "recover again with `weir recover --vault PLACE --chain URL`.";
+    "The node was recovered without its chain, so it only serves its data. To go on with its providers, "
+    "recover again with `weir recover --vault PLACE --chain URL`. To go on with the vault alone, run `weir resume "
+    "--abandon-providers`.";
 
 inline bool is_node_read_only(const records::reader& state) {
   const auto pause = state.get<cluster::payment_pause>(cluster::payment_pause::key);

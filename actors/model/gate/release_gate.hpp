@@ -112,6 +112,14 @@ public:
   /// A data set of warm storage, with all its deals.
   result<release_decision> warm_set(const warm::set_record& set, const std::vector<deal>& deals) const;
 
+  // Vaults: release_gate_vaults.cpp
+
+  /// A file that a vault's own catalog has not needed since that time. `is_pruning` ends its 30 days. With a chain,
+  /// they must have passed by its time too.
+  std::optional<release_permit> vault_file(unix_ms unneeded_since, bool is_pruning) const;
+  /// Forgetting a vault. errc::precondition if it has the only copy of wanted data, unless `forced`.
+  result<release_permit> vault(const std::string& name, bool forced) const;
+
   // Versions: release_gate_versions.cpp
 
   /// For a version that its owner removes or overwrites. errc::forbidden while a lock forbids that.
@@ -173,6 +181,9 @@ private:
   release_decision await_checks(std::set<cid> pieces) const;
   /// The evidence that these pieces have the catalog as safely as a piece with `old_copies` sound copies.
   result<confirmation> confirm_catalog(std::span<const cid> replacements, std::uint32_t old_copies) const;
+
+  /// `warm_copies` after `weir warm end` has kept the data.
+  result<surplus_copies> warm_copies_left_for_vault(const piece& p, const std::vector<deal>& deals) const;
 
   static constexpr const char* awaits_check = "It waits for a new retrieval check of the copies that stay.";
 

@@ -3,6 +3,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/exposed_pieces.hpp"
@@ -14,6 +15,7 @@
 #include "actors/model/grade/proof_age.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/providers/operators.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/warm/tables.hpp"
 
 #include <algorithm>
@@ -23,8 +25,8 @@ namespace weir {
 
 namespace {
 
-/// The most confirmed copies that the release of a local copy needs. A content that has one copy needs only that.
-constexpr std::uint32_t max_needed_copies = 2;
+/// The fewest operators that an early release needs.
+constexpr std::uint32_t min_early_copies = 2;
 
 constexpr const char* chain_not_current = "The node has no current view of the chain, so its deals are no evidence.";
 
@@ -41,7 +43,8 @@ struct remote_need {
 
 result<remote_need> remote_need_of(const records::reader& state, const piece& p, const deal_policy& policy) {
   remote_need need;
-  WEIR_CHECK(each_placed_set(state, p.cid, [&](const content_set& set, std::uint32_t part) {
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+  WEIR_CHECK(each_placed_set(state, p.cid, [&](const content_set& set, std::uint32_t part) -> result<bool> {
     const auto& c = set.sample;
     need.has_own_terms = need.has_own_terms || c.terms.own;
     // One that has left has its bytes elsewhere, but the piece is repaired and renewed for it until it is retired.
@@ -49,7 +52,9 @@ result<remote_need> remote_need_of(const records::reader& state, const piece& p,
                         : p.state == piece_state::retired ? 0
                                                           : std::min(c.copies, p.copies);
     if (copies > 0 && !is_given_up(c)) {
-      need.copies = std::max(need.copies, std::min(copies, max_needed_copies));
+      WEIR_TRY(const auto members, records::member_ids(state, set, is_in_vaults ? set.count : 1));
+      WEIR_TRY(const auto needed, copies_before_offload(state, c, members));
+      need.copies = std::max(need.copies, std::min(copies, needed));
       need.renew_before = std::max(need.renew_before, policy_for(c.terms, policy).renew_before);
     }
     return true;
@@ -65,6 +70,8 @@ result<std::string> explain_shortage(const domain& env, const records::reader& s
     return std::string{"Its deals are due for renewal."};
   if (std::ranges::any_of(deals, [&env](const deal& d) { return grade(d, env.clock->now()).has(doubt::unread); }))
     return std::string{"The node has not read a recent proof of its warm copies."};
+  if (std::ranges::any_of(deals, is_vault_copy))
+    return std::string{needed > 1 ? needs_two_vaults : needs_attached_vault};
   return std::to_string(found.sound.size()) + " of the " + std::to_string(needed) + " copies that it needs are sound.";
 }
 
@@ -96,7 +103,7 @@ status check_early_piece(const records::reader& state, const cid& piece_id, epoc
   std::set<address> holders;
   for (const auto& d : deals)
     holders.insert(operators.of(d.provider));
-  if (holders.size() < std::max(p.value.copies, max_needed_copies))
+  if (holders.size() < std::max(p.value.copies, min_early_copies))
     return fail(errc::precondition, "Too few operators have a copy.");
   WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
   if (account && account->value.is_in_debt(now))
@@ -127,9 +134,12 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
                                "No record names this file, as after restoring older records. It stays in the folder "
                                "`pieces` until you delete it.");
   WEIR_TRY(const bool is_needed_here, is_needed_locally(state_, piece_id));
-  WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
+  WEIR_TRY(const auto deals, copies_of_piece(state_, piece_id));
   if (is_needed_here || std::ranges::any_of(deals, awaits_bytes))
     return keep("piece", name);
+  WEIR_TRY(const auto target, vaults::find_carrier_target(state_, piece_id));
+  if (!target.empty() && !forced && p->value.state != piece_state::retired)
+    return hold("piece", name, "The node keeps it for the vault " + target + ", until that is attached.");
   const auto now = env_.clock->now();
   WEIR_TRY(const auto need, remote_need_of(state_, p->value, policy));
   WEIR_TRY(const bool lacks_deals, wants_deals(state_, p->value, policy, now));
@@ -155,14 +165,14 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   if (lacks_deals)
     return hold("piece", name,
                 p->value.problem.any() ? "It needs new deals, which are blocked. " + p->value.problem.message
-                                       : "It needs new deals, which are made from this file.");
+                                       : "It needs new copies, which are made from this file.");
   const bool has_early_copy =
       !forced && std::ranges::any_of(deals, [](const deal& d) { return is_early_copy(d) && grade(d).is_kept(); });
   if (!has_early_copy && std::ranges::count(deals, deal_state::active, &deal::state) == 0)
     return hold("piece", name, "No provider has a copy.");
   if (forced)
     return allow("piece", name, release_reason::forced);
-  if (!env_.is_chain_current())
+  if (!has_current_copies(env_, state_))
     return hold("piece", name, chain_not_current);
   const auto is_lasting = [&](const deal& d) { return d.end - need.renew_before > now; };
   WEIR_TRY(auto copies, confirmed_copies(env_, state_, piece_id, {need.copies, is_lasting}));
@@ -170,7 +180,7 @@ result<release_decision> release_gate::piece_file(const cid& piece_id, const dea
   if (is_early) {
     if (const auto met = check_early_piece(state_, piece_id, now, first_check::required); !met)
       return hold("piece", name, met.error().message);
-    const copy_need all_final{.copies = std::max(p->value.copies, max_needed_copies), .from = copy_stage::activated};
+    const copy_need all_final{.copies = std::max(p->value.copies, min_early_copies), .from = copy_stage::activated};
     WEIR_TRY(copies, confirmed_copies(env_, state_, piece_id, all_final));
   }
   WEIR_TRY(auto missing, copies.has_enough ? find_unread_twins(state_, piece_id, now, twins_)
@@ -226,14 +236,15 @@ result<release_decision> release_gate::content_blocks(const content& c, std::spa
     has_files = has_files && p.value.local;
     if (p.value.local && !env_.cluster) // the gate judges that file too
       continue;
-    if (!env_.is_chain_current())
+    if (!has_current_copies(env_, state_))
       return hold("content", name, chain_not_current);
-    WEIR_TRY(const auto deals, deals_of_piece(state_, at.piece));
+    WEIR_TRY(const auto deals, copies_of_piece(state_, at.piece));
     if (forced && std::ranges::any_of(deals, [](const deal& d) { return grade(d).is_kept(copy_stage::active); }))
       continue;
-    WEIR_TRY(auto of_piece, confirmed_copies(env_, state_, at.piece, {std::clamp(c.copies, 1U, max_needed_copies)}));
+    WEIR_TRY(const auto needed, copies_before_offload(state_, c, members));
+    WEIR_TRY(auto of_piece, confirmed_copies(env_, state_, at.piece, {needed}));
     if (!of_piece.has_enough)
-      return hold("content", name, "Too few providers have a sound copy of piece " + at.piece.text() + ".");
+      return hold("content", name, "Too few holders have a sound copy of piece " + at.piece.text() + ".");
     copies.add(std::move(of_piece));
   }
   const auto reason = forced ? release_reason::forced : release_reason::redundant;

@@ -1,6 +1,7 @@
 // The gate's rules for retiring a piece, and for ending the claims of contents that have moved out of it.
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/release_gate.hpp"
@@ -20,8 +21,8 @@ std::optional<std::uint32_t> copies_to_confirm(std::vector<deal> before, const s
                                                std::uint32_t copies) {
   const auto peak = peak_copies(before);
   const auto needed = std::max(peak == 0 ? copies : std::min(copies, peak), 1U);
-  if (std::ranges::any_of(after, &deal::is_warm))
-    return needed;
+  if (std::ranges::any_of(after, [](const deal& d) { return d.is_warm() || is_vault_copy(d); }))
+    return needed_copies(after, needed);
   if (const auto found = tally(after);
       found.active < needed || found.sound < std::clamp(tally(before).sound, 1U, needed))
     return std::nullopt;
@@ -53,23 +54,25 @@ result<release_decision> release_gate::repacked_piece(const cid& old, const cid&
   const auto now = env_.clock->now();
   WEIR_TRY(const auto p, state_.get<piece>(replacement));
   WEIR_TRY(const auto pause, state_.find<cluster::payment_pause>(cluster::payment_pause::key));
-  WEIR_TRY(const auto old_deals, deals_of_piece(state_, old));
-  WEIR_TRY(auto deals, deals_of_piece(state_, replacement));
+  WEIR_TRY(const auto old_deals, copies_of_piece(state_, old));
+  WEIR_TRY(auto deals, copies_of_piece(state_, replacement));
   const auto replaces = [&](const deal& d) {
     const bool ends_soon = d.is_warm() ? d.end != open_end : d.end - deal_policy{}.renew_before <= now;
     return d.state == deal_state::active && d.content.value.empty() && !ends_soon
-           && admits(p.value.providers, d.provider);
+           && (is_vault_copy(d) || admits(p.value.providers, d.provider));
   };
   std::erase_if(deals, std::not_fn(replaces));
   const auto needed = copies_to_confirm(deals_for({}, old_deals), deals, copies);
-  if (pause || !keeps_recovery || !env_.is_chain_current() || p.value.state == piece_state::retired || !needed)
+  if (pause || !keeps_recovery || !has_current_copies(env_, state_) || p.value.state == piece_state::retired || !needed)
     return release_decision{};
-  WEIR_TRY(auto found, confirmed_copies(env_, state_, replacement, {*needed, replaces}));
+  const bool was_safe = tally(old_deals).sound > 0; // then a vault on the node's own disk does not replace it
+  WEIR_TRY(auto found, confirmed_copies(env_, state_, replacement, {*needed, replaces, copy_stage::active, !was_safe}));
   if (!found.has_enough)
     return release_decision{};
   if (!found.to_check.empty() && held_by_damage(env_).empty())
     return await_checks(std::move(found.to_check));
   t.must_be_unchanged(p);
+  std::erase_if(deals, is_vault_copy); // a vault keeps the old piece for 30 days in any case
   for (const auto& d : deals) {
     WEIR_TRY(const auto present, state_.get<deal>(d.uuid));
     t.must_be_unchanged(present);

@@ -45,7 +45,7 @@ version_safety version_safety_of(data_verdict verdict) {
 
 /// The records also call a version safe whose providers have gone since its last check.
 result<confirmation> confirm_version(const domain& env, const records::reader& state, const content_id& id) {
-  confirmation found{.has_enough = env.is_chain_current()};
+  confirmation found{.has_enough = has_current_copies(env, state)};
   WEIR_TRY(const auto places, places_of(state, id));
   for (const auto& at : places.readable()) {
     WEIR_TRY(auto of_piece, confirmed_copies(env, state, at.piece, {}));

@@ -4,6 +4,7 @@
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
@@ -157,6 +158,9 @@ result<surplus_copies> release_gate::warm_copies(const cid& piece_id, const warm
   WEIR_TRY(auto deals, deals_of_piece(state_, piece_id));
   // A market deal that is about to be renewed stands in for no warm copy.
   std::erase_if(deals, [now](const deal& d) { return !d.is_warm() && d.end - deal_policy{}.renew_before <= now; });
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state_));
+  if (is_in_vaults)
+    return warm_copies_left_for_vault(p.value, deals);
   // Since it was read, the file may have been released because of these very copies. The next pass tries the source.
   const bool is_file_released = evidence.intact == local_copy::file && !p.value.local;
   found.is_waiting = is_file_released;
@@ -234,7 +238,7 @@ result<release_decision> release_gate::rented_piece(const deal& ended) const {
            is_unwanted ? are_contents_accounted_for(state_, p->value) : result<bool>{false});
   if (is_accounted_for)
     return allow("warm-copy", name, release_reason::unwanted);
-  WEIR_TRY(auto copies, confirmed_copies(env_, state_, ended.piece, {}));
+  WEIR_TRY(auto copies, confirmed_copies(env_, state_, ended.piece, {.allows_same_disk = true}));
   if (!copies.has_enough)
     return hold("warm-copy", name, "The deal has ended, but piece " + ended.piece.text() + " has no other sound copy.");
   return allow_confirmed("warm-copy", name, release_reason::redundant, std::move(copies));

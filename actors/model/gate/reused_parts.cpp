@@ -1,6 +1,7 @@
 #include "actors/model/gate/reused_parts.hpp"
 
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 
 #include <algorithm>
@@ -16,9 +17,9 @@ result<bool> is_reused_part(const records::reader& state, const content& c, std:
 }
 
 result<bool> has_sound_copy(const records::reader& state, const cid& piece_id, copy_stage from) {
-  WEIR_TRY(const auto deals, deals_of_piece(state, piece_id));
+  WEIR_TRY(const auto deals, copies_of_piece(state, piece_id));
   return std::ranges::any_of(deals_for({}, deals), [from](const deal& d) {
-    return d.is_warm() && grade(d).counts(from, doubt::no_recent_check);
+    return (d.is_warm() || is_vault_copy(d)) && grade(d).counts(from, doubt::no_recent_check | doubt::of_vault_place);
   });
 }
 

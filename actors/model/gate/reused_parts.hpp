@@ -23,8 +23,8 @@ inline bool keeps_its_file(const piece& p) {
   return p.local && p.state != piece_state::retired && p.problem.code != errc::corrupt;
 }
 
-/// Whether a warm copy has reached the stage, and nothing but the age of its evidence speaks against it. That is no
-/// doubt here, or the first run after a holiday would send everything again.
+/// Whether a warm copy or a vault's has reached the stage, and nothing but the age of its evidence speaks against it.
+/// That is no doubt here, or the first run after a holiday would send everything again.
 result<bool> has_sound_copy(const records::reader& state, const cid& piece_id, copy_stage from = copy_stage::activated);
 
 /// Whether a version with these providers may build on the piece. It may while the piece has its file or one sound

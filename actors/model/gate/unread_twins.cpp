@@ -4,6 +4,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 
 namespace weir {
 
@@ -53,12 +54,12 @@ public:
       for (const auto& id : pieces) {
         if (!sound.insert(id).second)
           continue;
-        WEIR_TRY(const auto deals, deals_of_piece(state_, id));
+        WEIR_TRY(const auto deals, copies_of_piece(state_, id));
         if (evidence_.failed_pieces.contains(id) || count_holders(deals, now, doubt::no_recent_check) == 0)
-          return reason(root, "no provider is known to return them.");
+          return reason(root, "no holder is known to return them.");
       }
       if (why.empty() && !evidence_.read.contains(root))
-        why = reason(root, "they have not been read back from its providers yet.");
+        why = reason(root, "they have not been read back from its holders yet.");
     }
     if (!why.empty() && evidence_.unread.size() < twin_evidence::max_unread)
       evidence_.unread.merge(twins_);

@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/encryption/seed_words.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 
@@ -38,7 +39,7 @@ status add_pieces_held_for_words(const records::reader& state, std::vector<held_
     WEIR_TRY(const bool is_held, is_held_for_words(state, p));
     if (!is_held)
       return {};
-    WEIR_TRY(const auto deals, deals_of_piece(state, p.cid));
+    WEIR_TRY(const auto deals, copies_of_piece(state, p.cid));
     if (std::ranges::any_of(deals, [](const deal& d) { return grade(d).is_kept(copy_stage::activated); }))
       items.push_back({"piece", p.cid.text(), unshown_words_reason()});
     return {};

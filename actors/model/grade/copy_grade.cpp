@@ -1,6 +1,7 @@
 #include "actors/model/grade/copy_grade.hpp"
 
 #include "actors/model/grade/proof_age.hpp"
+#include "actors/model/vaults/vault_sources.hpp"
 #include "storage/records/copy_evidence.hpp"
 
 #include <set>
@@ -28,6 +29,10 @@ copy_stage stage_of(deal_state state) {
 
 } // namespace
 
+bool is_vault_copy(const deal& d) {
+  return vaults::is_vault_address(d.provider);
+}
+
 copy_grade grade(const deal& d, epoch now) {
   copy_grade made{stage_of(d.state)};
   const auto note = [&made](doubt what, bool applies) { made.doubts = applies ? made.doubts | what : made.doubts; };
@@ -38,7 +43,8 @@ copy_grade grade(const deal& d, epoch now) {
   note(doubt::wrong_bytes, d.check_problem.code == errc::corrupt);
   note(doubt::failed_range, !d.failed_ranges.empty());
   note(doubt::faulty, d.faulty_since != no_epoch);
-  note(doubt::shared_operator, !d.same_operator_as.empty());
+  note(is_vault_copy(d) ? doubt::same_disk : doubt::shared_operator, !d.same_operator_as.empty());
+  note(doubt::away, d.alert.code == errc::unreachable && is_vault_copy(d));
   note(doubt::unpaid, d.warm.unpaid);
   note(doubt::terminated, d.is_warm() && d.end != open_end);
   note(doubt::missing, d.missing_since != no_epoch);

@@ -12,7 +12,7 @@ namespace weir {
 enum class copy_stage : std::uint8_t { ended, intended, proposed, published, activated, active };
 
 /// A set of reasons not to rely on a copy.
-enum class doubt : std::uint16_t {
+enum class doubt : std::uint32_t {
   none = 0,
   written_off = 1U << 0U,     ///< the node has decided to replace it
   failed_check = 1U << 1U,    ///< its last retrieval check has failed
@@ -29,9 +29,12 @@ enum class doubt : std::uint16_t {
   unread = 1U << 12U,         ///< the node has read no recent proof: see proof_age.hpp
   expired = 1U << 13U,        ///< its end has passed, which its state does not show yet
   missing = 1U << 14U,        ///< it has left the chain, which is not final yet
+  away = 1U << 15U,           ///< its vault is not attached
+  same_disk = 1U << 16U,      ///< its vault is on the file system of the node's data, or of a backup's source
 
   any_check_failure = failed_check | failed_again | unreadable | wrong_bytes,
   no_recent_check = unchecked | old_check,
+  of_vault_place = away | same_disk,
 };
 
 constexpr doubt operator|(doubt a, doubt b) {
@@ -54,6 +57,9 @@ struct copy_grade {
   /// copies: there a doubt counts only once it has led to a write-off.
   bool is_kept(copy_stage from = copy_stage::intended) const { return stage >= from && !has(doubt::written_off); }
 };
+
+/// Whether this is no record, but a vault's file in the form of a deal: see piece_copies.hpp.
+bool is_vault_copy(const deal& d);
 
 /// Without `now`, no doubt comes from age alone: `old_check`, `unread` and `expired`.
 copy_grade grade(const deal& d, epoch now = no_epoch);

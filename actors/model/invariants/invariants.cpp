@@ -3,9 +3,11 @@
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/datasets/downloaded_cars.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "storage/records/group_tables.hpp"
 #include "storage/records/groups/group_settlement.hpp"
 
@@ -287,12 +289,22 @@ private:
     return last_has_object_lock_;
   }
 
-  /// After the transaction. A final warm copy that has passed the check of an early offload counts too.
+  /// After the transaction. A final warm copy that has passed the check of an early offload counts too, and
+  /// so does a vault's where the data needs it.
   result<bool> has_active_deal(const cid& piece_id) {
     WEIR_TRY(const auto keys, state_.keys<records::piece_deals>(piece_id));
     for (const auto& [in, uuid] : keys) {
       WEIR_TRY(const auto d, read_after<deal>(records::encode_key(uuid)));
       if (d && (d->state == deal_state::active || (is_early_copy(*d) && !grade(*d).has(doubt::failed_check))))
+        return true;
+    }
+    WEIR_TRY(const bool is_in_vaults, needs_vault(state_));
+    WEIR_TRY(const auto files,
+             is_in_vaults ? vaults::files_of_piece(state_, piece_id) : std::vector<vaults::stored_piece>{});
+    for (const auto& file : files) {
+      WEIR_TRY(const auto after,
+               read_after<vaults::stored_piece>(records::table_of<vaults::stored_piece>::encoded_key(file)));
+      if (after && after->is_named && !after->is_damaged)
         return true;
     }
     return false;

@@ -10,6 +10,7 @@
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
@@ -42,6 +43,7 @@ struct rolling {
   const records::reader& state;
   epoch now;
   unix_ms time;
+  bool is_in_vaults; ///< see `needs_vault`
   transaction_builder made;
   std::map<std::pair<cid, content_id>, deal_tally> tallies; ///< a content is named where it has terms of its own
   std::map<cid, bool> with_copy, keeps_moved;
@@ -50,14 +52,14 @@ struct rolling {
     auto known = tallies.find({piece_id, own});
     if (known != tallies.end())
       return known->second;
-    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+    WEIR_TRY(auto deals, copies_of_piece(state, piece_id));
     return tallies[{piece_id, own}] = tally(deals_for(own, deals));
   }
 
   /// Of what is packed anew the deals of the old piece count beside those of the new one.
   result<deal_tally> tally_with(const cid& piece_id, const cid& old) {
-    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
-    WEIR_TRY(auto more, deals_of_piece(state, old));
+    WEIR_TRY(auto deals, copies_of_piece(state, piece_id));
+    WEIR_TRY(auto more, copies_of_piece(state, old));
     deals.insert(deals.end(), more.begin(), more.end());
     return tally(deals_for({}, deals));
   }
@@ -133,14 +135,14 @@ struct rolling {
     if (auto known = with_copy.find(piece_id); known != with_copy.end())
       return known->second;
     WEIR_TRY(auto p, state.get<piece>(piece_id));
-    WEIR_TRY(auto deals, deals_of_piece(state, piece_id));
+    WEIR_TRY(auto deals, copies_of_piece(state, piece_id));
     auto t = tally(deals);
     // Without a deal, the intact contents of a damaged piece are packed again, and so leave it.
     const bool is_here = p.value.local && p.value.problem.code != errc::corrupt;
     WEIR_TRY(const bool is_sent, std::ranges::any_of(deals, datasets::has_downloaded)
                                      ? datasets::is_generated_car(state, piece_id)
                                      : false);
-    return with_copy[piece_id] = is_here || is_sent || t.published + t.written_off_deals > 0;
+    return with_copy[piece_id] = is_here || is_sent || t.published > 0 || (t.written_off_deals > 0 && !is_in_vaults);
   }
 
   /// A data set's CAR that cannot be generated again can be lost even before it has a replication.
@@ -160,7 +162,9 @@ struct rolling {
   result<bool> is_lost(const content& c, const content_places& places, bool with_vaults) {
     const auto has_source = [&](const cid& id) -> result<bool> {
       WEIR_TRY(const bool held, has_copy(id));
-      return held || !with_vaults ? result<bool>{held} : vaults::is_in_vault(state, id);
+      if (held || !with_vaults)
+        return held;
+      return is_in_vaults ? vaults::is_intact_in_vault(state, id) : vaults::is_in_vault(state, id);
     };
     WEIR_TRY(const bool only_in_piece, c.local ? result<bool>{false} : is_only_in_piece(c, places));
     const bool is_here = c.local && !(c.state == content_state::degraded && c.problem.code == errc::corrupt);
@@ -214,6 +218,31 @@ struct rolling {
     return {};
   }
 
+  /// Whether a vault has kept the content, and the node no longer goes by vaults. It then awaits its first copies
+  /// again.
+  result<bool> has_changed_holders(const content& c, const content_places& places) const {
+    if (c.state != content_state::active || c.terms.own || is_in_vaults || places.old)
+      return false;
+    for (const auto& at : places.parts) {
+      WEIR_TRY(const auto deals, state.keys<records::piece_deals>(at.piece));
+      WEIR_TRY(const bool has_source, !deals.empty() || c.local ? true : vaults::is_intact_in_vault(state, at.piece));
+      if (!deals.empty() || !has_source)
+        return false;
+    }
+    return true;
+  }
+
+  /// Without a network, a content can be beyond the help of any vault.
+  status add_problem_of_vaults(content& c, const piece& p, bool lacks_sound_copy) const {
+    if (!is_in_vaults || c.copies == 0 || (c.problem.any() && !is_unprotected_cause(c.problem)))
+      return {};
+    const bool is_in_doubt = c.state == content_state::packed || (c.state == content_state::active && lacks_sound_copy);
+    WEIR_TRY(c.problem, is_in_doubt ? find_unprotected_cause(state, p, c.state == content_state::active) : problem{});
+    if (c.state == content_state::degraded)
+      c.problem = {errc::precondition, "No vault has an intact file of its piece. `weir vault ls` shows why."};
+    return {};
+  }
+
   /// True when it changed.
   result<bool> move_set(const content_set& before, const piece& p, content& after) {
     WEIR_TRY(auto places, places_of(state, after.id));
@@ -225,16 +254,22 @@ struct rolling {
       places.old.reset();
     }
     WEIR_TRY(auto parts, tallies_of(after, places));
-    auto s = station(after.state, after.copies, parts);
+    WEIR_TRY(const bool starts_again, has_changed_holders(after, places));
+    auto s = station(starts_again ? content_state::packed : after.state, after.copies, parts);
     if (s != after.state)
       reach(after, s, now, time);
     WEIR_TRY(after.problem, problem_of(after, p, is_old, parts));
     WEIR_CHECK(add_problems_of_parts(after, places));
+    const bool lacks_sound_copy =
+        std::ranges::any_of(parts, [&](const deal_tally& t) { return t.sound < t.needed(after.copies); });
+    WEIR_CHECK(add_problem_of_vaults(after, p, lacks_sound_copy));
     bool failing = !after.terms.own && (s == content_state::degraded || has_found_no_provider(after.problem));
-    after.failing_since = !failing ? no_epoch : after.failing_since == no_epoch ? now : after.failing_since;
+    after.failing_since = !failing || is_in_vaults          ? no_epoch
+                          : after.failing_since == no_epoch ? now
+                                                            : after.failing_since;
     WEIR_TRY(const bool has_no_copy, is_lost(after, places, false));
     WEIR_TRY(after.lost, has_no_copy ? is_lost(after, places, true) : result<bool>{false});
-    const bool is_only_in_vault = has_no_copy && !after.lost;
+    const bool is_only_in_vault = has_no_copy && !after.lost && !is_in_vaults;
     if (is_only_in_vault && !after.problem.any())
       after.problem = {errc::not_found, "Only a vault has the content. Attach it, so that the node can place the "
                                         "content again, or run `weir restore`."};
@@ -242,8 +277,7 @@ struct rolling {
     if (loss.any())
       after.problem = std::move(loss);
     after.at_risk =
-        is_only_in_vault
-        || (s == content_state::active && std::ranges::any_of(parts, [&](auto& t) { return t.sound < after.copies; }));
+        is_only_in_vault || (s == content_state::active && lacks_sound_copy && !is_unprotected_cause(after.problem));
     bool other_health = after.lost != before.sample.lost || after.at_risk != before.sample.at_risk;
     bool moved = after.state != before.sample.state;
     bool other_problem = after.problem.message != before.sample.problem.message;
@@ -275,7 +309,8 @@ result<transaction_builder> roll_up(const records::reader& state, const cid& pie
   const content_id from_start{"*"};
   const auto from = std::exchange(after, {});
   const bool reads_all = from.value.empty() || from == from_start;
-  rolling r{state, now, time, {}, {}, {}, {}};
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+  rolling r{state, now, time, is_in_vaults, {}, {}, {}, {}};
   WEIR_TRY(auto p, state.find<piece>(piece_id));
   if (!p)
     return std::move(r.made);

@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
@@ -59,7 +60,7 @@ std::uint32_t peak_copies(std::span<const deal> deals) {
 }
 
 result<piece_needs> piece_needs::of(const records::reader& state, const piece& p) {
-  WEIR_TRY(const auto all, deals_of_piece(state, p.cid));
+  WEIR_TRY(const auto all, copies_of_piece(state, p.cid));
   const auto deals = deals_for({}, all);
   piece_needs needs;
   needs.deals_ = tally(deals);

@@ -17,22 +17,24 @@ class vault_access {
 public:
   using opener = std::function<result<std::shared_ptr<vaults::vault_store>>(const std::string& place)>;
 
+  using stop_flag = std::shared_ptr<const std::atomic<bool>>;
+
   /// `open_s3` is null if no endpoint is configured.
-  vault_access(opener open_s3, bool has_providers) : open_s3_{std::move(open_s3)}, has_providers_{has_providers} {}
+  vault_access(opener open_s3, bool has_providers, stop_flag stopping)
+      : open_s3_{std::move(open_s3)}, has_providers_{has_providers}, stopping_{std::move(stopping)} {}
 
   /// Reads and writes nothing. errc::invalid_argument; errc::precondition for S3 without an endpoint.
   result<std::shared_ptr<vaults::vault_store>> open(const std::string& place) {
-    if (place.starts_with('/'))
-      return vaults::open_folder_vault(place);
-    if (!place.starts_with("s3://"))
+    const bool is_folder = place.starts_with('/');
+    if (!is_folder && !place.starts_with("s3://"))
       return fail(errc::invalid_argument, "A vault's place must be an absolute path, or s3://BUCKET/PREFIX.", place);
-    if (!open_s3_)
+    if (!is_folder && !open_s3_)
       return fail(errc::precondition,
                   "An S3 vault needs `url` and `credentials_file` in [dataset_s3] of the node's configuration.", place);
     const std::lock_guard lock{mutex_};
     if (const auto* known = opened_.find(place))
       return *known;
-    WEIR_TRY(auto store, open_s3_(place));
+    WEIR_TRY(auto store, is_folder ? vaults::open_folder_vault(place, stopping_) : open_s3_(place));
     return opened_.put(place, std::move(store));
   }
 
@@ -44,6 +46,7 @@ private:
 
   opener open_s3_;
   bool has_providers_;
+  stop_flag stopping_;
   std::mutex mutex_;
   lru_cache<std::string, std::shared_ptr<vaults::vault_store>> opened_{max_opened};
 };

@@ -9,6 +9,19 @@ result<bool> has_vaults(const records::reader& state) {
   return !first.empty();
 }
 
+result<bool> has_attached_vault(const records::reader& state) {
+  WEIR_TRY(const auto all, state.list<vault>());
+  return std::ranges::any_of(all, [](const auto& row) { return row.value.is_attached; });
+}
+
+result<std::string> find_carrier_target(const records::reader& state, const cid& piece) {
+  WEIR_TRY(const auto all, state.list<vault>());
+  for (const auto& row : all)
+    if (std::ranges::contains(row.value.carried, piece))
+      return row.value.name;
+  return std::string{};
+}
+
 result<std::vector<stored_piece>> files_of_piece(const records::reader& state, const cid& piece) {
   std::vector<stored_piece> found;
   const auto add = [&found](records::stored<stored_piece> row) { found.push_back(std::move(row.value)); };

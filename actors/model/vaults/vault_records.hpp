@@ -1,6 +1,5 @@
 #pragma once
-// The records of vaults (docs/internals/vaults.md). A vault is a source, never a copy: only the verdict of loss, whole
-// runs and reads may ask whether it has a piece.
+// The records of vaults (docs/internals/vaults.md). piece_copies.hpp says when a vault's file counts as a copy.
 #include "messages/types/collections.hpp"
 #include "messages/types/records.hpp"
 #include "storage/records/reader.hpp"
@@ -57,7 +56,7 @@ struct vault_totals {
 
 /// Key: name.
 struct vault {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   std::string name;
   std::string place{}; ///< an absolute path, or s3://BUCKET/PREFIX
   std::string id{};    ///< that of its mark; two disks can take turns at one place
@@ -76,6 +75,15 @@ struct vault {
   std::uint64_t damaged = 0; ///< files that were found damaged or gone since the last check began
   request_count syncs{}, checks{};
   epoch sync_at = no_epoch; ///< a sync waits for the buckets that were closed until then
+
+  revision through{};                    ///< of its newest part; 0 if that is damaged or of an earlier generation
+  std::string shares_disk{};             ///< the node's folder or a backup's source that is on its file system
+  std::uint64_t device = 0, inode = 0;   ///< of its folder, when it was last attached
+  unix_ms failed{};                      ///< when it was last absent, or a file was found damaged
+  std::vector<cid> carried{};            ///< pieces that the node keeps for it, because only other vaults have them
+  std::vector<std::string> lost_files{}; ///< some of those in damaged pieces that could not be written again
+  std::string accepted_part{};           ///< a foreign part after which the operator lets the node write
+  request_count prunes{};
 
   bool is_folder() const { return place.starts_with('/'); }
 
@@ -101,20 +109,30 @@ struct vault {
     v("syncs", s.syncs);
     v("checks", s.checks);
     v("syncAt", s.sync_at);
+    v("through", s.through, 2);
+    v("sharesDisk", s.shares_disk, 2);
+    v("device", s.device, 2);
+    v("inode", s.inode, 2);
+    v("failed", s.failed, 2);
+    v("carried", s.carried, 2);
+    v("lostFiles", s.lost_files, 2);
+    v("acceptedPart", s.accepted_part, 2);
+    v("prunes", s.prunes, 2);
   }
 };
 
 /// A vault had a file of the piece when it was last seen. Key: piece, vault.
 struct stored_piece {
-  static constexpr std::uint32_t version = 1;
+  static constexpr std::uint32_t version = 2;
   cid piece;
   std::string vault;
   std::uint64_t size = 0;
-  std::uint64_t checksum = 0; ///< see `piece_digest`; 0 for a file that this node has neither written nor read
-  unix_ms checked{};
+  std::uint64_t checksum = 0;     ///< see `piece_digest`; 0 for a file that this node has neither written nor read
+  unix_ms checked{};              ///< when it was last read back
   std::uint64_t check_number = 0; ///< of the last requested check that covers it
   bool is_damaged = false;        ///< it is still a source of its intact ranges
   unix_ms retired{};              ///< since when the vault's own catalog calls the piece retired
+  bool is_named = false;          ///< that catalog has the piece
 
   template <class Self, class V>
   static void fields(Self& s, V& v) {
@@ -126,6 +144,7 @@ struct stored_piece {
     v("checkNumber", s.check_number);
     v("isDamaged", s.is_damaged);
     v("retired", s.retired);
+    v("isNamed", s.is_named, 2);
   }
 };
 
@@ -154,9 +173,12 @@ struct table_of<vaults::stored_piece> {
 namespace weir::vaults {
 
 result<bool> has_vaults(const records::reader& state);
+result<bool> has_attached_vault(const records::reader& state);
 /// One for each vault that has the piece.
 result<std::vector<stored_piece>> files_of_piece(const records::reader& state, const cid& piece);
 result<bool> is_in_vault(const records::reader& state, const cid& piece);
 result<bool> is_intact_in_vault(const records::reader& state, const cid& piece);
+/// The name of a vault for which the node keeps the piece's file; empty if there is none.
+result<std::string> find_carrier_target(const records::reader& state, const cid& piece);
 
 } // namespace weir::vaults

@@ -31,6 +31,7 @@ std::string source_name(const address& source) {
 result<std::vector<provider_endpoint>> add_vault_sources(const records::reader& state, const cid& piece,
                                                          std::vector<provider_endpoint> providers) {
   WEIR_TRY(const auto files, files_of_piece(state, piece));
+  std::erase_if(providers, [](const provider_endpoint& each) { return is_vault_address(each.provider); });
   for (const auto& file : files) {
     WEIR_TRY(const auto holder, state.find<vault>(file.vault));
     const bool is_preferred = holder && holder->value.is_folder() && holder->value.is_attached && !file.is_damaged;

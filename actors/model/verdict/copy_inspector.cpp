@@ -5,6 +5,7 @@
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/verdict/unread_copies.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -130,9 +131,12 @@ result<copy_outlook> copy_inspector::inspect_part(const content& c, const cid& p
   const auto& endangered = found.pieces.back();
   part_deals part{{}, now_};
   for (const auto& id : found.pieces) {
-    WEIR_TRY(const auto all, deals_of_piece(state_, id));
+    WEIR_TRY(const auto all, copies_of_piece(state_, id));
     std::ranges::move(deals_for(c.terms.own ? c.id : content_id{}, all), std::back_inserter(part.deals));
   }
+  const auto counted = tally(part.deals);
+  found.is_sound = counted.sound >= counted.needed(c.copies);
+  std::erase_if(part.deals, is_vault_copy); // they have no end, and need neither funds nor a chain
   if (part.now == no_epoch) {
     WEIR_TRY(const auto recorded, state_.find<piece_risk>(endangered));
     part.now = recorded ? recorded->value.at : no_epoch;
@@ -158,7 +162,6 @@ result<copy_outlook> copy_inspector::inspect_part(const content& c, const cid& p
       if (change > part.now && d.end != open_end)
         found.next_change = sooner_epoch(found.next_change, change);
   }
-  found.is_sound = tally(part.deals).sound >= c.copies;
   if (auto why = part.renewal_problem(c.copies, terms); why.any())
     found.risks.push_back({risk_cause::renewal, std::move(why), endangered});
   if (auto why = part.retrieval_problem(); why.any() && !found.is_sound)

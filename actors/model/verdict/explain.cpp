@@ -5,12 +5,14 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/contents/unpacked_contents.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/deals/replication_round.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/pieces/plain_copies.hpp"
 #include "actors/model/pieces/wanted_part.hpp"
+#include "actors/model/vaults/vault_sources.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "messages/types/ffs.hpp"
 #include "messages/types/units.hpp"
@@ -69,7 +71,8 @@ status explain_bucket(const records::reader& state, explanation& e, epoch now) {
            + wait_text(b.due_at, now) + ".";
   e.next_at = b.due_at;
   WEIR_TRY(const auto wait, warm_wait_for(state, nullptr, b.size));
-  if (e.content.providers.is_warm() && b.every == 0 && wait > warm::bucket_delay) {
+  WEIR_TRY(const bool is_free, needs_vault(state));
+  if (!is_free && e.content.providers.is_warm() && b.every == 0 && wait > warm::bucket_delay) {
     e.wait_reason = "The fee for storing " + size_text(b.size)
                     + " exceeds a year of its rent, so it waits for more data. It is packed " + wait_text(b.due_at, now)
                     + ", or at once by `weir bucket flush`.";
@@ -260,10 +263,31 @@ status explain_old_place(const records::reader& state, explanation& e, const pla
   return packed ? status{} : explain_bucket(state, e, now);
 }
 
+/// Takes the place of `explain_deals` without a network.
+status explain_vault_copies(const records::reader& state, explanation& e, const cid& piece_id) {
+  WEIR_TRY(const auto copies, copies_of_piece(state, piece_id));
+  for (const auto& copy : copies) {
+    const auto graded = grade(copy);
+    e.sentences.push_back("The " + vaults::source_name(copy.provider) + " has piece " + piece_id.text()
+                          + (graded.has(doubt::written_off)      ? ", but its file is damaged."
+                             : graded.stage < copy_stage::active ? ", but its catalog does not name it yet."
+                             : graded.has(doubt::away)           ? ", and is not attached."
+                                                                 : "."));
+  }
+  if (copies.empty())
+    e.sentences.push_back("No vault has piece " + piece_id.text() + ".");
+  e.next = "The node keeps each vault up to date while it is attached, and checks it. `weir vault ls` shows them.";
+  return {};
+}
+
 status explain_pieces(const records::reader& state, explanation& e, const content_places& places, epoch now) {
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
   for (auto& at : places.parts) {
     WEIR_TRY(auto p, look_at_piece(state, e.content.id, at.piece));
-    explain_deals(e, p, has_old_place(places, at), now);
+    if (is_in_vaults)
+      WEIR_CHECK(explain_vault_copies(state, e, at.piece));
+    else
+      explain_deals(e, p, has_old_place(places, at), now);
     if (at.parts > 1 && !(p.piece.encrypted && p.piece.providers.is_warm())) // those are repacked
       WEIR_CHECK(explain_dead_bytes(state, e, p.piece));
     e.pieces.push_back(std::move(p));
@@ -365,7 +389,8 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
                                                            : "Weir keeps trying to make deals for the content.";
     e.next_at = no_epoch;
   }
-  if (has_all_copies(e.content) && e.verdict != data_verdict::lost) {
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+  if (has_all_copies(e.content) && e.verdict != data_verdict::lost && !is_in_vaults) {
     e.sentences.insert(e.sentences.begin(),
                        !e.safe && e.content.at_risk
                            ? "All required copies are active and final, but not all are independent and retrievable."

@@ -8,6 +8,7 @@
 #include "actors/model/datasets/source_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/verdict/collection_sets.hpp"
 
@@ -117,7 +118,7 @@ data_verdict verdict_of(const content& c) {
   // Its piece is damaged and has no deal. The intact contents of such a piece are packed again, and so have left it.
   if ((c.state == packed || c.lost) && c.problem.code == errc::corrupt)
     return data_verdict::lost;
-  if (c.copies == 0 || c.use == content_use::stage || c.state == failed)
+  if (c.copies == 0 || c.use == content_use::stage || c.state == failed || is_unprotected_cause(c.problem))
     return data_verdict::unprotected;
   if (c.state == degraded || c.at_risk)
     return data_verdict::at_risk;
@@ -141,7 +142,7 @@ problem lapse_problem(chain_lapse lapse) {
 }
 
 problem lost_content_problem() {
-  return {errc::not_found, "Neither this node nor a provider has a copy. Add the content again."};
+  return {errc::not_found, "No copy is left, on this node or elsewhere. Add the content again."};
 }
 
 problem unreadable_seed_problem() {

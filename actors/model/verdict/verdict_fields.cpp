@@ -4,7 +4,7 @@ namespace weir::schema {
 
 namespace {
 
-constexpr std::string_view verdict_help = "Whether the data is safe with providers.";
+constexpr std::string_view verdict_help = "Whether the data is safe with providers, or without a network in a vault.";
 constexpr std::string_view as_of_help =
     "The time of the chain's newest head up to which the deals were followed; 0 if unknown.";
 constexpr std::string_view kept_until_help =

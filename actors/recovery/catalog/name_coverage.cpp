@@ -18,6 +18,8 @@ struct recovery_reach {
 };
 
 recovery_reach reach_of_recovery(const catalog_survey& survey, const part_chain& chain) {
+  if (survey.in_vaults)
+    return {survey.in_vaults->through, true};
   if (!survey.state || find_rival(survey, chain) != nullptr)
     return {};
   const auto& state = survey.state->value;
@@ -77,6 +79,8 @@ name_coverage::name_coverage(const records::record_store& store, const records::
   const auto reach = reach_of_recovery(review.survey, review.retrievable);
   through_ = unchanged_until_ = reach.through;
   uses_lists_ = reach.uses_lists || !review.survey.state; // a node that never had a catalog writes them too
+  if (review.survey.in_vaults)
+    through_time_ = review.survey.in_vaults->time;
   if (reach.through == revision{} || review.retrievable.empty())
     return;
   through_time_ = review.retrievable.back().as_of;

@@ -6,6 +6,8 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/release_gate.hpp"
@@ -72,8 +74,8 @@ private:
   result<std::uint32_t> sound_copies_of(const cid& piece_id) {
     if (const auto known = sound_.find(piece_id); known != sound_.end())
       return known->second;
-    WEIR_TRY(const auto deals, deals_of_piece(state_, piece_id));
-    return sound_[piece_id] = count_holders(deals, epoch_, doubt::no_recent_check);
+    WEIR_TRY(const auto deals, copies_of_piece(state_, piece_id));
+    return sound_[piece_id] = count_holders(deals, epoch_, doubt::no_recent_check | doubt::of_vault_place);
   }
 
   result<bool> is_stored(const content& c) {
@@ -143,7 +145,8 @@ private:
     }
     first = time;
     waits_for = "The write of " + entry.path
-                + (has_copies ? " is not recoverable from the seed words yet. `weir catalog write` speeds that up."
+                + (has_copies ? " is not recoverable from the seed words yet. `weir catalog write` or `weir vault "
+                                "sync` speeds that up."
                               : " is not safe yet.");
     return {};
   }
@@ -206,7 +209,7 @@ result<unix_ms> first_overtaken_time(const records::reader& state, const collect
 std::string why_no_deletion_counts(const domain& env, const records::reader& state) {
   if (is_node_paused(state))
     return awaits_resume;
-  if (env.has_chain() && !env.is_chain_current())
+  if (env.has_chain() && !has_current_copies(env, state))
     return "The node has no current view of the chain, so the deals of the earlier writes are no evidence.";
   return held_by_damage(env);
 }
@@ -219,7 +222,7 @@ result<deletion_review> review_deletions(const domain& env, const records::reade
   WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
   catalog_review catalog;
   std::optional<name_coverage> coverage;
-  if (settings.catalog) {
+  if (settings.has_catalog()) {
     WEIR_TRY(catalog, review_catalog(env.records(), state, *env.archive, *env.stopping));
     coverage.emplace(env.records(), state, catalog, *env.stopping);
   }

@@ -2,7 +2,7 @@
 // The vaults of a recovery. Their pieces join those of the providers, and their parts join those that pieces carry, so
 // an old vault hides nothing newer. A recovery only reads them.
 #include "actors/model/encryption/archive_keys.hpp"
-#include "actors/recovery/vaults/vault_catalog.hpp"
+#include "actors/recovery/catalog/vault_catalog.hpp"
 #include "actors/store/piece_reader/provider_link.hpp"
 
 #include <functional>

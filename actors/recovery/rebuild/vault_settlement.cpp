@@ -68,6 +68,11 @@ public:
       v.problem = {};
       v.syncs.served = v.syncs.requested;
       v.checks.served = v.checks.requested;
+      v.prunes.served = v.prunes.requested;
+      v.through = {};
+      v.carried.clear();
+      v.accepted_part.clear();
+      v.device = v.inode = 0;
       return true;
     });
   }
@@ -83,6 +88,7 @@ private:
         known && known->value.size == listed.size ? known->value : stored_piece{listed.piece, in.name, listed.size};
     const bool is_needed = p->value.state != piece_state::retired;
     file.is_damaged = !listed.is_whole;
+    file.is_named = true; // a second recovery finds what this one has
     if (is_needed && listed.is_whole && in.is_folder() && !is_quick_) {
       file.checksum = vaults::verify_piece(*found.store, listed, file.checksum).value_or(0);
       file.is_damaged = file.checksum == 0;
@@ -116,8 +122,8 @@ status settle_vaults(const step_context& c, bool is_quick) {
   c.found.warn("read-only",
                "The catalog belongs to the network '" + c.found.network
                    + "', and no --chain was given. So only "
-                     "the vault's data is back, and the node packs nothing and cannot be resumed. To go on with "
-                     "the providers, recover again with --chain.");
+                     "the vault's data is back, and the node packs nothing. To go on with the providers, recover "
+                     "again with --chain. To go on with the vault alone, run `weir resume --abandon-providers`.");
   return c.writer.erase_each<deal>(
       [](const records::reader&, const deal&) { return true; }); // nothing shows their state
 }

@@ -4,6 +4,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/rollup_rules.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/verdict/copy_inspector.hpp"
 
 #include <algorithm>
@@ -12,7 +13,8 @@
 namespace weir::recovery {
 
 bool is_readable_copy(const deal& d, copy_stage from, epoch read_due) {
-  constexpr auto tolerated = tolerated_by_verdict | doubt::shared_operator | doubt::unpaid | doubt::terminated;
+  constexpr auto tolerated =
+      tolerated_by_verdict | doubt::shared_operator | doubt::unpaid | doubt::terminated | doubt::same_disk;
   const auto graded = grade(d, read_due);
   return graded.has(doubt::terminated)
              ? graded.counts(from, tolerated | doubt::written_off) && !graded.has(doubt::expired)
@@ -22,7 +24,7 @@ bool is_readable_copy(const deal& d, copy_stage from, epoch read_due) {
 result<copy_count> copy_counter::of_piece(const cid& id) {
   if (const auto known = pieces_.find(id); known != pieces_.end())
     return known->second;
-  WEIR_TRY(const auto deals, deals_of_piece(state_, id));
+  WEIR_TRY(const auto deals, copies_of_piece(state_, id));
   WEIR_TRY(const auto p, state_.find<piece>(id));
   const auto why = p ? p->value.problem : problem{};
   const auto state =
@@ -37,7 +39,7 @@ result<copy_count> copy_counter::of_piece(const cid& id) {
       keepers.insert(d.provider);
     if (grade(d).stage >= from_ || std::ranges::count(d.life, state, &moment::state) > 0)
       former.insert(d.provider);
-    found.has_trouble |= !grade(d).counts(copy_stage::intended, tolerated_by_verdict);
+    found.has_trouble |= !grade(d).counts(copy_stage::intended, tolerated_by_verdict | doubt::same_disk);
   }
   found.readable = static_cast<std::uint32_t>(holders.size());
   found.kept = static_cast<std::uint32_t>(keepers.size());

@@ -3,6 +3,9 @@
 #include "actors/buckets/requests.hpp"
 #include "actors/collections/coverage_loss.hpp"
 #include "actors/model/budgets/ordered_pieces.hpp"
+#include "actors/model/deals/piece_copies.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
+#include "actors/model/vaults/vault_access.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/recovery/runs/safe_runs.hpp"
@@ -178,14 +181,15 @@ private:
 
   static std::vector<event_kind> kinds() {
     using enum event_kind;
-    return {entry_stored,   entry_removed, collection_changed, collection_removed, bucket_complete,
-            content_active, content_lost,  risk_raised,        risk_cleared,       chain_back};
+    return {entry_stored, entry_removed, collection_changed, collection_removed, bucket_complete,  content_active,
+            content_lost, risk_raised,   risk_cleared,       chain_back,         content_degraded, vault_removed};
   }
 
   /// Whether the event can take a mark from a collection whose last run is safe.
   static bool is_bad_news(const event& e) {
     using enum event_kind;
-    constexpr std::array bad{archive_changed, catalog_problem, content_lost, deal_unhealthy, deal_slashed, risk_raised};
+    constexpr std::array bad{archive_changed, catalog_problem,  content_lost,  deal_unhealthy, deal_slashed,
+                             risk_raised,     content_degraded, vault_changed, vault_removed};
     return std::ranges::count(bad, e.kind) > 0 || (e.kind == deal_checked && fact_of(e, "healthy") == "false");
   }
 
@@ -214,7 +218,7 @@ private:
 
   /// The first tick can come after `chain_current`.
   void on_tick(epoch /* now */) override {
-    if (env().is_chain_current())
+    if (!awaiting_chain_.empty() && has_current_copies(env(), *newest()))
       for (const auto& key : std::exchange(awaiting_chain_, {}))
         mark(key);
   }
@@ -251,6 +255,9 @@ private:
 
   task<bool> send_all(const request_context& c, const send_runs_request& q) {
     const auto payer = q.owner.value.empty() ? operator_owner : q.owner;
+    WEIR_TRY(const bool is_in_vaults, needs_vault(*c.newest()));
+    if (is_in_vaults || !has_providers(env()))
+      return true;
     bool has_run = false;
     for (auto& [key, each] : tracked_) {
       WEIR_TRY(const auto parent, c.newest()->find<collection>(collection_id{key}));
@@ -309,15 +316,17 @@ private:
       co_return to_result(save_count(key, std::nullopt));
     }
     WEIR_CO_TRY(const auto settings, effective_archive_settings(*newest(), env().archive.get()));
-    tracked_[key].is_waiting = settings.catalog;
-    if (settings.catalog)
+    const bool has_catalog = settings.has_catalog() && (settings.needs_vault || has_providers(env()));
+    tracked_[key].is_waiting = has_catalog;
+    if (has_catalog)
       WEIR_AWAIT_CHECK(count_if_changed(id, parent->rev));
-    if (!env().is_chain_current()) {
+    if (!has_current_copies(env(), *newest())) {
       awaiting_chain_.insert(key);
       co_return nothing{};
     }
-    WEIR_AWAIT_CHECK(send_if_due(id));
-    if (settings.catalog)
+    if (!settings.needs_vault && has_providers(env()))
+      WEIR_AWAIT_CHECK(send_if_due(id));
+    if (has_catalog)
       WEIR_AWAIT_CHECK(review(id));
     co_return nothing{};
   }

@@ -2,6 +2,7 @@
 
 #include "actors/model/contents/old_part_rules.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/encryption/seed_words.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/warm/storage_rules.hpp"
@@ -44,13 +45,14 @@ void run_safety::describe(schema::builder& f) {
   f("recoverable", recoverable, "The newest run that they would bring back whole from at least one copy.");
   f("shortfall", shortfall,
     "What that run lacks, as a sentence. Empty if it is safe, or if it only follows the safe one in the usual way.");
+  f("holders", holders, "Without a network, the vaults that have the safe run, as in `main and spare`.");
 }
 
 status run_judge::read_catalog() {
   if (coverage_)
     return {};
   WEIR_TRY(catalog_.settings, effective_archive_settings(state_, &archive_));
-  if (catalog_.settings.catalog) {
+  if (catalog_.settings.has_catalog()) {
     WEIR_TRY(catalog_.survey, survey_catalog(state_, archive_));
     catalog_.retrievable = retrievable_chain(catalog_.survey);
   }
@@ -191,6 +193,8 @@ result<std::string> run_judge::describe_shortfall(const std::vector<unsafe_share
   for (const auto& each : shares) {
     WEIR_TRY(const auto count, proven_.of_content(each.sample));
     const bool is_at_risk = each.safety.verdict == data_verdict::at_risk;
+    if (count.readable > 0 && is_unprotected_cause(each.safety.problem))
+      return each.safety.problem.message;
     if (count.readable == 0 || !(is_at_risk || count.has_trouble))
       continue;
     is_blocked |= count.is_blocked;
@@ -213,7 +217,7 @@ result<std::string> run_judge::describe_shortfall(const std::vector<unsafe_share
     return std::string{"Its copies are at risk."};
   const bool is_usual =
       found.safe && found.recoverable->started.value - found.safe->started.value <= max_ordinary_lead_ms;
-  return std::string{is_usual ? "" : "Some of its copies are not proven yet."};
+  return std::string{is_usual || catalog_.survey.in_vaults ? "" : "Some of its copies are not proven yet."};
 }
 
 result<run_safety> run_judge::judge(const collection_id& id, const std::string& path) {
@@ -238,9 +242,7 @@ result<run_safety> run_judge::judge(const collection_id& id, const std::string& 
     each.recorded_at = recorded_at.at(first_equal_run(each.run));
   WEIR_CHECK(read_catalog());
   WEIR_TRY(const auto unshown, find_unshown_words(state_, &archive_, {}));
-  if (relies_on_vaults_)
-    found.obstacle = "The node has no network, so only its vaults bring a run back.";
-  else if (!catalog_.settings.catalog)
+  if (!catalog_.settings.has_catalog())
     found.obstacle = "The catalog is off, so the seed words bring back no run. Start the node once with --catalog.";
   else if (unshown.any())
     found.obstacle = unshown.message;
@@ -264,6 +266,12 @@ result<run_safety> run_judge::judge(const collection_id& id, const std::string& 
   WEIR_TRY(found.shortfall, describe_shortfall(shares, found));
   found.has_later_changes = !found.safe || found.safe->number != last.number;
   found.awaits_catalog = found.has_later_changes && shares.empty();
+  if (catalog_.survey.in_vaults) { // they get every run at once
+    found.is_expected = found.has_later_changes;
+    WEIR_TRY(found.holders,
+             found.safe ? vaults::holders_of_run(state_, id, first_equal_run(*found.safe)) : std::string{});
+    return found;
+  }
   WEIR_TRY(found.is_expected, found.has_later_changes && last.is_backup ? has_warm_catalog() : result<bool>{false});
   return found;
 }

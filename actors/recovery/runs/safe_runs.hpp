@@ -14,7 +14,7 @@ struct run_safety {
   std::optional<collections::run_view> safe, newest, recoverable;
   std::uint64_t pending_files = 0;
   bool has_later_changes = false, is_expected = false, awaits_catalog = false;
-  std::string obstacle, shortfall;
+  std::string obstacle, shortfall, holders;
   void describe(schema::builder& f);
 };
 
@@ -24,11 +24,9 @@ class run_judge {
 public:
   /// The references must outlive the judge. `read_due` is that of the assessor's `chain_evidence`.
   run_judge(const records::record_store& store, const records::reader& state, const archive_context& archive,
-            assessor& assess, epoch read_due, const std::atomic<bool>& stopping, bool relies_on_vaults = false)
+            assessor& assess, epoch read_due, const std::atomic<bool>& stopping)
       : store_{store}, state_{state}, archive_{archive}, assess_{assess}, stopping_{stopping},
-        relies_on_vaults_{relies_on_vaults}, proven_{state, copy_stage::active, read_due}, added_{state,
-                                                                                                  copy_stage::activated,
-                                                                                                  read_due} {}
+        proven_{state, copy_stage::active, read_due}, added_{state, copy_stage::activated, read_due} {}
   run_judge(const run_judge&) = delete;
   run_judge& operator=(const run_judge&) = delete;
 
@@ -74,7 +72,6 @@ private:
   const archive_context& archive_;
   assessor& assess_;
   const std::atomic<bool>& stopping_;
-  bool relies_on_vaults_; ///< the node has vaults and no network
   copy_counter proven_, added_;
   catalog_review catalog_; ///< only its settings, its survey and its retrievable chain
   std::optional<name_coverage> coverage_;

@@ -3,8 +3,11 @@
 #include "actors/model/checks/copy_health.hpp"
 #include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/deals/piece_copies.hpp"
+#include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/verdict/unread_copies.hpp"
 #include "actors/store/checks/prompt_checks.hpp"
+#include "actors/store/piece_reader/vault_fetcher.hpp"
 #include "actors/support/chain_view.hpp"
 #include "actors/support/service/service.hpp"
 #include "actors/support/subscription.hpp"
@@ -121,7 +124,14 @@ private:
       mark_at(key, std::clamp(next_check_at(x, parts_.options), visited + epochs_per_hour, visited + epochs_per_day));
   }
 
-  task<nothing> check_piece(const request_context&, const check_piece_copies& q) { return prompt_->request(q); }
+  task<nothing> check_piece(const request_context&, const check_piece_copies& q) {
+    WEIR_TRY(const bool is_in_vaults, needs_vault(*newest()));
+    if (is_in_vaults)
+      return ask(vaults::check_vault_files{q.piece});
+    if (!parts_.chain)
+      return fail(errc::no_network, "The node has neither a network nor a vault.");
+    return prompt_->request(q);
+  }
 
   task<nothing> run_prompt_round(cid piece_id, std::vector<deal> deals, pass_listener on_pass) {
     WEIR_AWAIT(const auto r, run_round({.piece = piece_id, .fetched = deals, .on_pass = std::move(on_pass)}));
@@ -132,7 +142,33 @@ private:
 
   // ---- before the last local copy is dropped
 
+  task<nothing> check_in_vaults(content_id id) {
+    WEIR_CO_TRY(const auto c, newest()->get<content>(id));
+    WEIR_CO_TRY(const auto needed, copies_before_offload(*newest(), c.value, {&id, 1}));
+    WEIR_CO_TRY(const auto places, places_of(*newest(), id));
+    for (const auto& at : places.parts) {
+      WEIR_CO_TRY(auto found, confirmed_copies(env(), *newest(), at.piece, {needed}));
+      if (!found.to_check.empty()) {
+        WEIR_AWAIT_CHECK(ask(vaults::check_vault_files{at.piece}));
+        WEIR_CO_TRY(found, confirmed_copies(env(), *newest(), at.piece, {needed}));
+      }
+      if (!found.has_enough || !found.to_check.empty())
+        co_return fail(errc::precondition, std::string{"The local copy is kept. "}
+                                               + (needed > 1 ? needs_two_vaults : needs_attached_vault));
+    }
+    co_return nothing{};
+  }
+
   task<nothing> check_content(const request_context&, const check_content_copies& q) {
+    WEIR_TRY(const bool is_in_vaults, needs_vault(*newest()));
+    if (!is_in_vaults && !parts_.chain)
+      return fail(errc::no_network,
+                  "The local copy is kept: without a devnet or a chain no retrieval check can be run. "
+                  "`weir offload --force` drops it anyway.");
+    return is_in_vaults ? check_in_vaults(q.content) : check_at_providers(q);
+  }
+
+  task<nothing> check_at_providers(const check_content_copies& q) {
     if (release_requests_ >= max_release_requests)
       co_return fail(errc::overloaded, "Too many offloads are waiting for retrieval checks; try again.", {},
                      std::to_string(max_release_requests));

@@ -1,6 +1,8 @@
 #include "actors/store/checks/copy_confirmer.hpp"
 
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/confirmed_copies.hpp"
+#include "actors/store/piece_reader/vault_fetcher.hpp"
 #include "actors/support/subscription.hpp"
 #include "storage/filecoin/address_text.hpp"
 
@@ -32,6 +34,27 @@ private:
   }
 
   task<nothing> reconcile(const std::string& key) override {
+    WEIR_CO_TRY(const bool is_in_vaults, needs_vault(*newest()));
+    if (is_in_vaults)
+      WEIR_AWAIT_CHECK(confirm_in_vaults(cid_of(key)));
+    else if (parts_.chain)
+      WEIR_AWAIT_CHECK(confirm_at_providers(key));
+    co_return nothing{};
+  }
+
+  /// A vault that turns out absent or damaged says so itself.
+  task<nothing> confirm_in_vaults(cid piece_id) {
+    WEIR_CO_TRY(const auto found, confirmed_copies(env(), *newest(), piece_id, {.allows_same_disk = true}));
+    if (!found.unconfirmed.empty()) {
+      WEIR_AWAIT_RESULT(const auto checked, ask(vaults::check_vault_files{piece_id}));
+      if (!checked)
+        co_return checked.error().code == errc::unreachable ? result<nothing>{nothing{}} : checked;
+    }
+    env().directory->publish({notification::kind::check_passed, piece_id});
+    co_return nothing{};
+  }
+
+  task<nothing> confirm_at_providers(std::string key) {
     if (!runner_)
       runner_ = std::make_unique<check_runner>(*this, parts_);
     const auto piece_id = cid_of(key);

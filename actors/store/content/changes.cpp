@@ -129,7 +129,7 @@ result<transaction_builder> offload(const records::reader& state, const offload_
     return t;
   if (out.state != content_state::active)
     return fail(errc::precondition,
-                "A content can be offloaded only when all its required deals are active. Run `weir explain` to see "
+                "A content can be offloaded only when it has all the copies that it needs. Run `weir explain` to see "
                 "what is missing.",
                 std::string{to_string(out.state)}, std::string{to_string(content_state::active)});
   WEIR_TRY(auto old, state.find<placement>({out.id, old_part}));

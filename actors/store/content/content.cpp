@@ -162,9 +162,6 @@ struct content_actor_state {
         return to_caf(unlocked.error());
       return commit(build);
     }
-    if (!d.directory->handle_of(check_content_copies::service))
-      return to_caf(fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can "
-                                           "be run. `weir offload --force` drops it anyway."));
     auto promise = self->make_response_promise<content>();
     d.directory->ask(self, check_content_copies::service, {}, check_content_copies{wanted.id})
         .then([this, build, promise](const result<nothing>& confirmed) mutable {

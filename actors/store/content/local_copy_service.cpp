@@ -196,9 +196,6 @@ private:
 
   task<nothing> offload(const caller& who, const change_local_copies& request, unit& work,
                         local_copy_outcome& outcome) {
-    if (!request.force && !env().directory->handle_of(check_content_copies::service))
-      co_return fail(errc::no_network, "The local copy is kept: without a devnet or a chain no retrieval check can be "
-                                       "run. `weir offload --force` drops it anyway.");
     if (!request.force) {
       WEIR_AWAIT_CHECK(check_copies(work.ids.front(), request.early));
       WEIR_CO_TRY(const auto checked, newest()->get<content>(work.ids.front()));

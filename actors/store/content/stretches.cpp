@@ -4,6 +4,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/contents/stretch_id.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/queue/job_records.hpp"
@@ -105,7 +106,7 @@ result<transaction_builder> remove_unsent(const records::reader& state,
     WEIR_TRY(const auto places, places_of(state, each.record.id));
     bool is_sent = places.old.has_value();
     for (const auto& at : places.parts) {
-      WEIR_TRY(const auto deals, deals_of_piece(state, at.piece));
+      WEIR_TRY(const auto deals, copies_of_piece(state, at.piece));
       is_sent = is_sent || std::ranges::any_of(deals, is_accepted);
     }
     if (!is_sent)

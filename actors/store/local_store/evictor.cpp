@@ -33,11 +33,11 @@ enum step : std::uint8_t { shelve = 1, drop = 2, drop_sparse = 4, check_holders 
 
 std::vector<event_kind> evictor::watched_events() {
   using enum event_kind;
-  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued,
-          content_active,    content_changed, piece_built,    piece_restored,   piece_retired,
-          piece_placed,      deal_activated,  deal_active,    deal_failed,      deal_rejected,
-          deal_slashed,      deal_expired,    deal_checked,   job_done,         job_failed,
-          job_cancelled,     member_removed,  replica_stored, warm_set_changed, piece_offloaded};
+  return {content_offloaded, content_removed, content_failed, content_restored, content_requeued, content_active,
+          content_changed,   piece_built,     piece_restored, piece_retired,    piece_placed,     deal_activated,
+          deal_active,       deal_failed,     deal_rejected,  deal_slashed,     deal_expired,     deal_checked,
+          job_done,          job_failed,      job_cancelled,  member_removed,   replica_stored,   warm_set_changed,
+          piece_offloaded,   vault_changed,   vault_piece};
 }
 
 void evictor::start() {
@@ -93,7 +93,8 @@ void evictor::on_event(const event& e) {
   using enum event_kind;
   if (!is_ready_)
     return;
-  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed)
+  if (e.kind == deal_checked || e.kind == piece_retired || e.kind == replica_stored || e.kind == warm_set_changed
+      || e.kind == vault_changed)
     ++evidence_events_;
   if (env().cluster
       && (e.kind == piece_retired
@@ -112,9 +113,9 @@ void evictor::on_event(const event& e) {
     mark_piece(cid_of(e.subject), shelve);
   else if (e.kind == piece_retired || e.kind == piece_placed)
     mark_piece(cid_of(e.subject), drop_sparse);
-  else if (e.kind == piece_offloaded) // another member may have recorded it
+  else if (e.kind == piece_offloaded || e.kind == vault_piece) // by another member, or carried to that vault
     mark_piece(cid_of(e.subject), drop);
-  else if (e.kind == warm_set_changed) // it may have a new proof
+  else if (e.kind == warm_set_changed || e.kind == vault_changed) // it may have a new proof, or be back
     retry_held();
   else if (e.kind == member_removed)
     mark_all_pieces(check_holders);

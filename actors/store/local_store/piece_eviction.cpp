@@ -2,6 +2,7 @@
 
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/replicas/data_replicas.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
@@ -42,7 +43,7 @@ status remove_unused_index(const domain& d, const cid& id) {
   WEIR_TRY(const auto p, state->find<piece>(id));
   if (p && p->value.state != piece_state::retired)
     return {};
-  WEIR_TRY(const auto deals, deals_of_piece(*state, id));
+  WEIR_TRY(const auto deals, copies_of_piece(*state, id));
   const bool is_readable = std::ranges::any_of(deals, [](const deal& x) { return is_good(x.state); });
   return is_readable ? status{} : block_index{d.commits.records}.remove(id);
 }

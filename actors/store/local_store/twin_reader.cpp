@@ -2,6 +2,7 @@
 
 #include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/checks/options.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/vaults/vault_access.hpp"
 #include "actors/store/checks/probe.hpp"
 #include "actors/store/holdings/pieces/block_index.hpp"
@@ -103,7 +104,8 @@ task<nothing> twin_reader::serve(std::optional<cid> subject) {
 
 /// `pending` begins as the roots.
 task<nothing> twin_reader::read_dags(std::vector<cid> pieces, std::vector<cid> pending) {
-  if (!parts_.fetcher || !has_providers(parts_.env()))
+  WEIR_CO_TRY(const bool is_in_vaults, needs_vault(*parts_.newest()));
+  if (!parts_.fetcher || !(is_in_vaults || has_providers(parts_.env())))
     co_return fail(errc::no_network, "No chain is configured.");
   if (!traffic_.fetch)
     traffic_ = provider_traffic::of_actor(parts_.owner.self(), parts_.env(), parts_.fetcher);

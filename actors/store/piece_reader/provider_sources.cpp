@@ -2,7 +2,9 @@
 
 #include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/providers/endpoint.hpp"
+#include "actors/model/vaults/vault_sources.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -45,7 +47,8 @@ result<std::vector<provider_endpoint>> sources_of(const records::reader& state, 
   for (auto& c : found)
     if (std::none_of(sources.begin(), sources.end(), [&](auto& s) { return s.provider == c.who.id; }))
       sources.push_back(endpoint_for(c.who));
-  return sources;
+  WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+  return is_in_vaults ? vaults::add_vault_sources(state, piece_id, std::move(sources)) : sources;
 }
 
 result<std::vector<provider_endpoint>> piece_sources_cache::get(const records::reader& state, const cid& piece) {

@@ -43,6 +43,11 @@ provider_traffic provider_traffic::of_actor(caf::scheduled_actor* self, const do
     return cache.get(*d.look(), id).value_or({});
   };
   made.record = [self, d](const address& from, const cid& id, const error& e, const records::facts& details) {
+    if (vaults::is_vault_address(from)) {
+      if (e.code != errc::none)
+        d.directory->notify(vaults::report_failed_read{vaults::vault_name_of(from), id});
+      return;
+    }
     constexpr int failure_tries = 20; // a failure is evidence, so it outlasts conflicts
     const auto build = [tries = std::make_shared<int>(e.code == errc::none ? 1 : failure_tries), from, id, e,
                         details](const records::reader& newest) -> result<transaction_builder> {
@@ -64,13 +69,6 @@ provider_traffic provider_traffic::with_vaults(caf::scheduled_actor* self, const
       return *std::move(all);
     d.health().log_error("piece " + id.text() + ": cannot read which vaults have it", all.error());
     return remote;
-  };
-  made.record = [d, record = std::move(made.record)](const address& from, const cid& id, const error& e,
-                                                     const records::facts& details) {
-    if (!vaults::is_vault_address(from))
-      record(from, id, e, details);
-    else if (e.code != errc::none)
-      d.directory->notify(vaults::report_failed_read{vaults::vault_name_of(from), id});
   };
   return made;
 }

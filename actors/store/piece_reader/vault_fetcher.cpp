@@ -14,16 +14,18 @@ namespace {
 /// Every failure is errc::unreachable, so that the reader tries the next source.
 result<chunk> read_vault_range(const domain& d, const vault& from, const fetch_range& range) {
   bytes data(range.length);
+  const auto store = d.vaults->open(from.place);
   const auto done = [&]() -> status {
     const auto state = d.look();
+    WEIR_CHECK(store);
     WEIR_TRY(const auto p, state->get<piece>(range.piece));
     WEIR_TRY(const auto file, state->get<stored_piece>({range.piece, from.name}));
-    WEIR_TRY(const auto store, d.vaults->open(from.place));
-    return read_piece(*store, {range.piece, p.value.padded_size, file.value.size}, range.offset, data);
+    return read_piece(**store, {range.piece, p.value.padded_size, file.value.size}, range.offset, data);
   }();
   if (done)
     return chunk{std::make_shared<const bytes>(std::move(data))};
-  const bool is_absent = from.is_folder() && !is_vault_folder(from.place);
+  const auto place = store && from.is_folder() ? (*store)->probe() : done.error();
+  const bool is_absent = place && (!place->has_mark() || !from.is_attached);
   return fail(errc::unreachable, is_absent ? "It is not attached at " + from.place + "." : done.error().message,
               range.piece.text());
 }

@@ -22,6 +22,15 @@ struct report_failed_read {
   cid piece;
 };
 
+/// Has the attached vaults read their files of the piece back, and answers when the results are recorded.
+/// errc::unreachable: none has an intact one.
+struct check_vault_files {
+  static constexpr auto service = service_ids::vaults;
+  static constexpr std::chrono::hours timeout{2};
+  using response = nothing;
+  cid piece;
+};
+
 /// `providers` is null on a node without a network.
 fetcher_actor spawn_vault_fetcher(caf::actor_system& system, domain d, fetcher_actor providers);
 

@@ -39,7 +39,7 @@ result<name_lister> name_lister::create(const domain& d, const bucket_id& bucket
   if (history && !is_restored)
     made.header_.lineage = history->value.lineage;
   WEIR_TRY(const auto settings, effective_archive_settings(state, d.archive.get()));
-  if (settings.catalog)
+  if (settings.has_catalog())
     made.header_.generation = history ? history->value.generation : 1;
   made.carrier_ = std::make_unique<name_carrier>(
       *d.commits.records, state, made.header_.lineage,

@@ -5,6 +5,7 @@
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/contents/stretch_id.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
 #include "actors/model/gate/reused_parts.hpp"
@@ -61,9 +62,9 @@ result<piece_dedup::known_piece*> piece_dedup::examine(const cid& id) {
   if (vacated) // a content that joined it would keep it from being retired
     found.value.state = piece_state::retired;
   const auto& p = found.value;
-  WEIR_TRY(auto deals, deals_of_piece(state_, id));
-  if (p.state == piece_state::retired) // its warm copies are about to be removed
-    std::erase_if(deals, std::mem_fn(&deal::is_warm));
+  WEIR_TRY(auto deals, copies_of_piece(state_, id));
+  if (p.state == piece_state::retired) // only its market deals run on
+    std::erase_if(deals, [](const deal& d) { return d.is_warm() || is_vault_copy(d); });
   const bool is_whole =
       p.local && p.problem.code != errc::corrupt && shelf_.has_whole(p) && shelf_.known_good(id).value_or(true);
   return &pieces_.emplace(id, known_piece{p, is_whole, repair::count_copies(deals_for({}, deals), now_)}).first->second;
@@ -83,7 +84,7 @@ result<bool> piece_dedup::can_take(const cid& id, const content& c) {
       return false;
   }
   const bool is_repaired = p.local && p.state != piece_state::retired && !known->copies.is_stuck;
-  return known->copies.readable >= c.copies || (is_repaired && costs_no_more(c, p));
+  return known->copies.readable >= std::min(c.copies, known->copies.max_needed) || (is_repaired && costs_no_more(c, p));
 }
 
 /// Empty unless all pieces of the twin can take the content.

@@ -3,6 +3,7 @@
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/outages.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/encryption/archive_keys.hpp"
 #include "actors/model/encryption/data_reduction.hpp"
 #include "actors/model/gate/reused_parts.hpp"
@@ -106,7 +107,9 @@ task<previous_versions> previous_version_loader::load(std::vector<content_id> id
   const auto began = domain_.world.wall();
   search from{*state, *shelf_, keys->seed, std::make_shared<piece_reader>(traffic_)};
   from.can_check = can_fetch_ && can_check_pieces(domain_);
-  from.is_offline = (!domain_.cluster || domain_.cluster->leading) && was_offline_since(domain_.world, began);
+  WEIR_CO_TRY(const bool is_in_vaults, needs_vault(*state));
+  from.is_offline =
+      !is_in_vaults && (!domain_.cluster || domain_.cluster->leading) && was_offline_since(domain_.world, began);
   std::vector<new_file> files;
   for (const auto& id : ids) {
     WEIR_CO_TRY(const auto c, state->find<content>(id));
@@ -117,7 +120,8 @@ task<previous_versions> previous_version_loader::load(std::vector<content_id> id
   for (const auto& file : files) {
     WEIR_AWAIT(found[file.record.id], choose_parts(from, file));
   }
-  if (!from.unreadable.empty() && was_offline_since(domain_.world, began)) // no piece could be sent now anyway
+  if (!from.unreadable.empty() && !is_in_vaults
+      && was_offline_since(domain_.world, began)) // no piece could be sent now anyway
     co_return fail(errc::unreachable, "The node is offline, and cannot read the previous version of a large file. "
                                       "Packing will be retried.");
   WEIR_AWAIT_CHECK(drop_failing_pieces(from, found));

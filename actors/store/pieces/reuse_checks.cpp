@@ -1,7 +1,9 @@
 #include "actors/store/pieces/reuse_checks.hpp"
 
 #include "actors/model/checks/requests.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/reused_parts.hpp"
+#include "actors/model/vaults/vault_access.hpp"
 #include "actors/support/service/directory.hpp"
 
 namespace weir {
@@ -13,8 +15,9 @@ constexpr std::size_t max_parallel_reuse_checks = 8;
 /// An unproven copy is asked only if there is no better one, because its check would also permit an early offload.
 task<bool> passes_reuse_check(caf::scheduled_actor* self, const domain& d, cid id) {
   WEIR_CO_TRY(const bool was_sound, has_sound_copy(*d.look(), id));
-  if (!was_sound)
-    co_return false;
+  WEIR_CO_TRY(const bool is_in_vaults, needs_vault(*d.look()));
+  if (!was_sound || is_in_vaults) // a vault may be away, and its check would read the whole piece
+    co_return was_sound;
   WEIR_CO_TRY(const bool is_proven, has_sound_copy(*d.look(), id, copy_stage::active));
   const check_piece_copies request{id, {}, !is_proven};
   WEIR_AWAIT_RESULT(const auto checked, d.directory->ask(self, check_piece_copies::service, {}, request));
@@ -33,7 +36,9 @@ bool has_intact_file(const piece_shelf& shelf, const piece& p) {
 }
 
 bool can_check_pieces(const domain& d) {
-  return d.directory && d.directory->handle_of(check_piece_copies::service);
+  if (const auto is_in_vaults = needs_vault(*d.look()); is_in_vaults && *is_in_vaults)
+    return true;
+  return has_providers(d) && d.directory && d.directory->handle_of(check_piece_copies::service);
 }
 
 task<std::set<cid>> find_failing_pieces(caf::scheduled_actor* self, const domain& d, const piece_shelf& shelf,

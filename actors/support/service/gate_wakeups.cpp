@@ -15,7 +15,7 @@ service_options with_gate_wakeups(service_options options) {
   using enum event_kind;
   options.events.insert(options.events.end(), {deal_active, deal_checked, deal_unhealthy, deal_expired, deal_slashed,
                                                piece_built, piece_placed, piece_retired, warm_set_changed,
-                                               archive_changed, catalog_problem, payments_resumed});
+                                               archive_changed, catalog_problem, payments_resumed, vault_changed});
   return with_gate_notifications(std::move(options));
 }
 

@@ -550,13 +550,17 @@ public:
   template <class Fill = no_parameters>
   auto vaults_add(Fill fill = {}) { return call(api().getVaults().addRequest(), fill); }
 
-  /// Pack the open buckets now, and bring the vault up to date. Each piece can cost a fee.
+  /// Pack the open buckets now, and bring the vault up to date. With a network, each piece can cost a fee.
   template <class Fill = no_parameters>
   auto vaults_sync(Fill fill = {}) { return call(api().getVaults().syncRequest(), fill); }
 
   /// Read all files of the vault, and write the damaged ones again.
   template <class Fill = no_parameters>
   auto vaults_check(Fill fill = {}) { return call(api().getVaults().checkRequest(), fill); }
+
+  /// Free the room of all that is no longer needed now, instead of after 30 days.
+  template <class Fill = no_parameters>
+  auto vaults_prune(Fill fill = {}) { return call(api().getVaults().pruneRequest(), fill); }
 
   /// Stop using a vault. Its files stay.
   template <class Fill = no_parameters>
@@ -950,7 +954,7 @@ public:
   template <class Fill = no_parameters>
   auto warm_send(Fill fill = {}) { return call(api().getWarm().sendRequest(), fill); }
 
-  /// End the rent of a node that has no data left, and withdraw the funds.
+  /// End the rent of a node that has no data left, or has all of it in a vault, and withdraw the funds.
   template <class Fill = no_parameters>
   auto warm_end(Fill fill = {}) { return call(api().getWarm().endRequest(), fill); }
 

@@ -25,6 +25,16 @@ std::string run_time_text(std::int64_t time, std::int64_t now) {
   return date + " " + clock;
 }
 
+std::string run_time_text(const json::value& started) {
+  return run_time_text(started.i64().value_or(0) / 1000, devnet_clock()().value / 1000);
+}
+
+bool is_backup_running(const json::value& job) {
+  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
+  const auto due = job["due"].i64().value_or(0);
+  return job["noWatch"].boolean() && (job["running"].boolean() || (!job["paused"].boolean() && due != 0 && due <= now));
+}
+
 std::string run_headline(const json::value& runs) {
   if (!runs["newest"].is_object())
     return {};
@@ -32,8 +42,10 @@ std::string run_headline(const json::value& runs) {
     return runs["newest"]["isBackup"].boolean() ? "No run is safe. " + obstacle : "";
   const auto& shortfall = runs["shortfall"].text;
   const auto& safe = runs[shortfall.empty() ? "safe" : "recoverable"];
-  auto time = run_time_text(safe["started"].i64().value_or(0) / 1000, devnet_clock()().value / 1000);
-  std::string text = safe.is_object() ? "Safe as of " + time + "." : "No run is safe.";
+  auto time = run_time_text(safe["started"]);
+  const auto& holders = runs["holders"].text;
+  std::string text =
+      safe.is_object() ? "Safe as of " + time + (holders.empty() ? "" : ", in " + holders) + "." : "No run is safe.";
   if (!shortfall.empty()) {
     time[0] = static_cast<char>(std::toupper(time[0]));
     text = time + " can be recovered. " + shortfall;

@@ -2,6 +2,7 @@
 
 #include "actors/model/warm/payer.hpp"
 #include "messages/types/text.hpp"
+#include "node/cli/recovery/vault_commands.hpp"
 #include "node/cli/support/await_event.hpp"
 
 namespace weir::cli {
@@ -100,9 +101,18 @@ result<json::value> await_withdrawal(context& c) {
 
 result<int> end_warm_rent(context& c, const api_request& request) {
   WEIR_TRY(auto account, request.send(c));
+  const auto vaults = read_vaults(c);
+  const bool keeps_data =
+      !vaults.items.empty() && c.node().get("/status").value_or({})["contents"]["count"].u64().value_or(0) > 0;
+  if (keeps_data
+      && std::ranges::none_of(vaults.items, [](const json::value& v) { return v["sharesDisk"].text.empty(); }))
+    c.note("warning: the vault is on the same disk as the node's data or a backup's source, so one failure can take "
+           "both.");
   if (c.given().has("dry-run"))
-    return c.print(account, "It would remove the catalog, end " + counted(account["sets"].items.size(), "data set")
-                                + ", and withdraw what is left of " + usdfc_of(account["funds"]) + ".");
+    return c.print(account, std::string{keeps_data ? "It would keep the data in the vaults alone, end "
+                                                   : "It would remove the catalog, end "}
+                                + counted(account["sets"].items.size(), "data set") + ", and withdraw what is left of "
+                                + usdfc_of(account["funds"]) + ".");
   if (c.given().has("wait")) {
     if (account["funds"].text != "0")
       c.note("Waiting until the deposit is withdrawn. That takes up to 31 days if a provider does not respond. If you "

@@ -40,12 +40,13 @@ std::string bill_text(context& c, const json::value& status) {
 
 std::string encryption_text(const json::value& status, const std::vector<json::value>& collections) {
   if (!status["encrypted"].boolean())
-    return "off: providers can read new data";
+    return status["needsVault"].boolean() ? "off" : "off: providers can read new data";
   std::vector<std::string> plain;
   for (const auto& each : collections)
     if (each["encryption"].text == "off")
       plain.push_back(each["name"].text);
-  return "on for new data" + (plain.empty() ? "" : ", but providers can read that of " + join_with(plain, ", "));
+  const auto* but = status["needsVault"].boolean() ? ", but not for that of " : ", but providers can read that of ";
+  return "on for new data" + (plain.empty() ? "" : but + join_with(plain, ", "));
 }
 
 void print_headlines(context& c, const std::vector<json::value>& collections) {
@@ -77,9 +78,11 @@ void print_facts(context& c, const json::value& status, const std::vector<json::
          + (is_empty
                 ? "no data yet"
                 : verdict_extent_text(status) + (is_set(status["asOf"]) ? fill(", as of {asOf:minute}", status) : "")));
-  c.line("kept until  "
-         + (is_set(status["keptUntil"]) ? fill("{keptUntil:minute}, without a further payment or renewal", status)
-                                        : "no provider has a copy"));
+  const bool has_costs = !status["needsVault"].boolean();
+  if (has_costs)
+    c.line("kept until  "
+           + (is_set(status["keptUntil"]) ? fill("{keptUntil:minute}, without a further payment or renewal", status)
+                                          : "no provider has a copy"));
   if (const auto& sending = status["transfers"]["text"].text; !sending.empty())
     c.line("sending     " + sending);
   if (status["quota"].is_object())
@@ -87,10 +90,11 @@ void print_facts(context& c, const json::value& status, const std::vector<json::
   if (const auto& others = status["userCollections"]; others["count"].u64().value_or(0) > 0)
     c.line("users       " + counted(others["count"].u64().value_or(0), "collection") + " of "
            + counted(others["owners"].u64().value_or(0), "user") + fill(", {size:size}; see `weir user ls`", others));
-  c.line("bill        " + bill_text(c, status));
-  if (status["topUp"].is_object())
+  if (has_costs)
+    c.line("bill        " + bill_text(c, status));
+  if (has_costs && status["topUp"].is_object())
     c.line("top up by   " + top_up_text(status["topUp"]));
-  if (const auto rented = rented_size_text(c.node().get("/data-reduction").value_or({})); !rented.empty())
+  if (const auto rented = rented_size_text(c.node().get("/data-reduction").value_or({})); has_costs && !rented.empty())
     c.line("rented      " + rented);
   c.line("encryption  " + encryption_text(status, collections));
 }

@@ -1,5 +1,6 @@
 #include "node/cli/health/safety_wait.hpp"
 
+#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/collections/snapshot_commands.hpp"
 #include "node/cli/patience.hpp"
 #include "node/cli/store/wait.hpp"
@@ -24,7 +25,7 @@ status await_change(context& c, const resolved_name& name, const std::string& fr
   if (name.kind == "collection") {
     query filter{{"from", from}};
     for (const char* kind :
-         {"entry", "collection", "piece", "chain", "risk", "warm", "store", "dataset", "bucket.problem",
+         {"entry", "collection", "piece", "chain", "risk", "warm", "store", "vault", "dataset", "bucket.problem",
           "content.active", "content.degraded", "content.failed", "content.problem", "content.lost", "content.changed",
           "content.offloaded", "content.restored", "content.wanted"})
       filter.emplace_back("kind", kind);
@@ -37,12 +38,9 @@ status await_change(context& c, const resolved_name& name, const std::string& fr
 bool has_running_backup(context& c, const resolved_name& name) {
   if (name.kind != "collection" || !name.time.empty())
     return false;
-  const auto now = std::chrono::system_clock::now().time_since_epoch() / std::chrono::milliseconds{1};
   const auto jobs = c.node().get("/queue/jobs").value_or({}); // not every key may list them
   return std::ranges::any_of(jobs["items"].items, [&](const json::value& job) {
-    const auto due = job["due"].i64().value_or(0);
-    return job["noWatch"].boolean() && job["target"].text == name.name
-           && (job["running"].boolean() || (!job["paused"].boolean() && due != 0 && due <= now));
+    return job["target"].text == name.name && is_backup_running(job);
   });
 }
 
@@ -111,7 +109,7 @@ private:
       return std::optional<std::string>{"safe"};
     flush();
     const auto& problem = summary["problem"]["message"].text;
-    show(has_safe_files ? "The files are safe. Waiting until the providers have the run's names and deletions."
+    show(has_safe_files ? "The files are safe. Waiting until the run's names and deletions are too."
                         : "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem));
     WEIR_CHECK(await_change(c_, name, from, awaits_head || !has_flushed_ ? eventless_wait : max_event_wait));
     return std::optional<std::string>{};

@@ -96,12 +96,14 @@ int print_summary(context& c, const resolved_name& name) {
   c.line(fill("  size      {size:size}", s) + (name.kind == "ffs" ? "" : " in " + count("files", "file")));
   // The headline says all that a backup's owner needs to know of its contents and names, unless they are in trouble.
   const bool is_backup = safety["newest"]["isBackup"].boolean() && safety["obstacle"].text.empty();
+  const bool has_deals = !c.node().get("/node").value_or({})["needsVault"].boolean();
   if (!is_backup || (s["verdict"].text != "safe" && s["verdict"].text != "in-progress")) {
     c.line("  contents  " + verdict_counts(s) + fill("; {local} of {contents} stored locally", s));
-    c.line("  deals     " + count("activeDeals", "active deal") + " for " + count("pieces", "piece"));
+    if (has_deals)
+      c.line("  deals     " + count("activeDeals", "active deal") + " for " + count("pieces", "piece"));
   }
   const bool is_rented = s.has("rent") && s["rent"].text != "0";
-  if ((!is_rented && !is_backup) || s["cost"].text != "0")
+  if (has_deals && ((!is_rented && !is_backup) || s["cost"].text != "0"))
     c.line(fill("  cost      {cost:fil} for the term of the current deals, without gas", s));
   if (is_rented) {
     c.line("  rent      " + usdfc_of(s["rent"])

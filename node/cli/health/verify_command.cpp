@@ -106,7 +106,8 @@ public:
   status check_names(const resolved_name& name) {
     if (!differences_.empty() || !name.answer["summary"].has("names"))
       return {};
-    WEIR_CHECK(c_.node().send("POST", "/catalog/check"));
+    if (!needs_vault_)
+      WEIR_CHECK(c_.node().send("POST", "/catalog/check"));
     WEIR_TRY(const auto now, resolve_name(c_, c_.argument(0), {.quiet = true, .names = true}));
     const auto& names = now.answer["summary"]["names"];
     // Data without deals was not compared, unless it has arrived since.
@@ -118,7 +119,7 @@ public:
     }
     differences_.push_back({"", "unnamed", fill("{detail} {fix}", names)});
     for (const auto& path : names["examples"].items)
-      c_.note("The providers lack the name " + printable(path.text));
+      c_.note((needs_vault_ ? "The vaults lack the name " : "The providers lack the name ") + printable(path.text));
     return {};
   }
 
@@ -177,9 +178,15 @@ private:
     const auto take = [&](const json::value& content) {
       ++listed;
       const auto held = paths.find(content["id"].text);
+      if (needs_vault_ && held != paths.end())
+        for (const auto& piece : content["pieces"].items) {
+          auto& check = checks.try_emplace(piece.text, piece_check{held->first, piece.text}).first->second;
+          check.paths.insert(check.paths.end(), held->second.begin(), held->second.end());
+        }
       std::set<std::string> pieces;
       for (const auto& deal : content["deals"].items) {
-        if (held == paths.end() || deal["state"].text != "active" || !pieces.insert(deal["piece"].text).second)
+        if (needs_vault_ || held == paths.end() || deal["state"].text != "active"
+            || !pieces.insert(deal["piece"].text).second)
           continue;
         const auto key = deal["uuid"].text + " " + content["copies"].string();
         auto& check = checks.try_emplace(key, piece_check{held->first, deal["piece"].text}).first->second;
@@ -301,6 +308,7 @@ private:
   const ignore_rules& excluded_;
   backup_excludes& left_out_;
   const bool accepts_left_out_;
+  const bool needs_vault_ = c_.node().get("/node").value_or({})["needsVault"].boolean();
   std::map<std::string, found_file> local_; ///< those that no stored entry has matched yet
   bool is_local_folder_ = true, is_s3_ = false;
 

@@ -99,11 +99,11 @@ void note_choices(context& c, const node_options& options) {
     c.note("Storage is warm: two providers keep a copy each, prove it daily, and get rent in USDFC. New data "
            "waits for `warm-wait` to share a piece, and `weir status NAME --wait` stores it at once.");
   if (chooses_data_reduction(options))
-    c.note("`data-reduction` is on, so that warm pieces hold fewer bytes than the data. `weir data-reduction off` ends "
+    c.note("`data-reduction` is on, so that pieces hold fewer bytes than the data. `weir data-reduction off` ends "
            "that.");
   if (options.keep_free != 0)
     c.note("`keep-free` is " + size_text(options.keep_free)
-           + ": with less free space, the node deletes its own copies of data that is safe with providers.");
+           + ": with less free space, the node deletes its own copies of data that is safe elsewhere.");
   if (options.min_free != 0)
     c.note("`min-free` is " + size_text(options.min_free) + ": new data waits instead of leaving less than that free.");
   if (options.keep_free != 0 && options.offload_early && options.archive.storage == storage_choice::warm)
@@ -139,8 +139,11 @@ void note_funding(context& c, const node_options& options, const init_choices& c
 
 /// Words that go to a file or a program are not on the screen, so nobody is asked for them.
 status show_words(context& c, const fs::path& file, const node_options& options, const new_wallet& wallet) {
-  c.note("Write down these seed words, and keep them away from this machine. They recover the data if the machine is "
-         "lost, and anyone who has them can read it and spend the funds.");
+  c.note(
+      std::string{
+          "Write down these seed words, and keep them away from this machine. They recover the data if the machine is "
+          "lost, and anyone who has them can read it"}
+      + (options.chain.empty() && !options.devnet ? "." : " and spend the funds."));
   const auto& funded = wallet.warm_address.empty() ? wallet.address : wallet.warm_address;
   restrict_output_file();
   c.print(
@@ -339,7 +342,8 @@ std::vector<command> init_commands() {
         {"auto-deposit", "", "deposit the USDFC that arrives at the node's address; needs a finite budget"},
         {"heartbeat", "URL", "a push monitor that the node requests while no condition is serious (default: none)"},
         {"keep-free", "SIZE|none",
-         "offload safe data to keep this much of the disk free (default: none; 20GiB on a named network)"},
+         "offload safe data to keep this much of the disk free (default: none; 20GiB on a named network, or with only "
+         "a vault)"},
         {"vault", "PLACE|none", "also keep the data in this folder, or at s3://BUCKET/PREFIX (default: none)"},
         {"join", "TOKEN", "set up a member of the cluster that made this token with `weir cluster invite`"},
         {"join-file", "FILE", "file with the token for --join, which keeps it out of the process list"},

@@ -157,10 +157,11 @@ status add_disk_limits(context& c, const std::string& keep_free, setting_list& c
   return {};
 }
 
-status add_keep_free(context& c, const std::string& network, setting_list& chosen) {
-  if (!c.given().has("keep-free") && find_network(network) != nullptr) {
+status add_keep_free(context& c, const std::string& network, bool has_vault, setting_list& chosen) {
+  const bool has_holders = find_network(network) != nullptr || (network == "none" && has_vault);
+  if (!c.given().has("keep-free") && has_holders) {
     chosen.emplace_back("keep-free", named_keep_free);
-    return add_disk_limits(c, named_keep_free, chosen);
+    return network == "none" ? status{} : add_disk_limits(c, named_keep_free, chosen);
   }
   if (!c.given().has("keep-free") && (network == "none" || !has_asked(c)))
     return {};
@@ -265,10 +266,13 @@ result<init_choices> choose_settings(context& c, const std::filesystem::path& da
     return fail(errc::usage, "A member shares the cluster's vaults, so leave --vault out.");
   WEIR_CHECK(all.invitation.empty() ? add_payment(c, network, all) : add_membership(c, chosen));
   WEIR_CHECK(add_heartbeat(c, chosen));
-  WEIR_CHECK(add_keep_free(c, network, chosen));
+  if (network != "none")
+    WEIR_CHECK(add_keep_free(c, network, false, chosen));
   WEIR_TRY(all.vault,
            choose_vault(c, all.invitation.empty() && (all.makes_offers || (is_interactive(c) && network == "none")),
                         network != "none"));
+  if (network == "none")
+    WEIR_CHECK(add_keep_free(c, network, !all.vault.empty(), chosen));
   if (!all.vault.empty() && network == "none" && !c.given().has("storage")) // its pieces then suit a later network
     chosen.emplace_back("storage", "warm");
   if (all.invitation.empty())

@@ -201,7 +201,7 @@ result<int> run_node(context& c) {
     spdlog::warn("cannot copy the configuration into the data folder: {}", to_string(saved.error()));
   tell(c, node->addresses(), node->swarm_addresses());
   if (lonely)
-    c.note("This node has neither --devnet nor --chain, so it stores data but makes no deals.");
+    c.note("This node has neither --devnet nor --chain, so only a vault can protect its data.");
   if (auto file = node->admin_token_file(); !file.empty())
     c.note("The admin token is in " + file + ".");
   if (!read_admin_token(data).empty())

@@ -1,6 +1,6 @@
 #include "node/cli/setup/vault_choice.hpp"
 
-#include "actors/recovery/vaults/vault_creation.hpp"
+#include "actors/vaults/vault_creation.hpp"
 #include "adapters/datasets/s3_store.hpp"
 #include "adapters/json/build.hpp"
 #include "node/cli/setup/questions.hpp"

@@ -25,13 +25,19 @@ result<int> resume_node(context& c, const api_request& request) {
   const auto due = preview.value_or(json::value{});
   if (c.json())
     return c.print(due, {});
+  const bool needs_vault = c.node().get("/node").value_or({})["needsVault"].boolean();
   if (!is_dry_run)
-    c.line("payments are allowed");
+    c.line(needs_vault ? "the node is resumed" : "payments are allowed");
   for (const auto& item : due["items"].items)
     print_due_removal(c, item);
   if (preview && due["items"].items.empty())
     c.line("no rule has anything to remove now");
-  if (!is_dry_run)
+  if (!is_dry_run && c.given().has("abandon-providers"))
+    c.note(
+        "The providers' copies are no longer checked or renewed, and their rent runs on until the deposit is used up.");
+  if (!is_dry_run && needs_vault)
+    c.note("The old node must never use these vaults again.");
+  else if (!is_dry_run)
     c.note("The old node must never run again. Providers can still publish its signed proposals for three days after "
            "it stopped; this node adopts those, but may buy the same copies first.");
   return 0;

@@ -3,7 +3,6 @@
 #include "actors/disk/regrouper.hpp"
 #include "actors/model/contents/entry_content.hpp"
 #include "actors/model/credentials/grants.hpp"
-#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/verdict/repair_sources.hpp"
 #include "node/operations/collections/safe_runs.hpp"
 #include "storage/records/groups/set_counts.hpp"
@@ -84,8 +83,7 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
       view.warning = "Files were written while the clock was ahead. A read of a time may get the version before "
                      "such a file.";
     assessor judge{*state, evidence_for(c)};
-    WEIR_TRY(const bool has_vaults, vaults::has_vaults(*state));
-    auto runs = make_run_judge(c, *state, judge, has_vaults);
+    auto runs = make_run_judge(c, *state, judge);
     auto assessed = assess_collection(*state, judge, runs, std::move(view));
     merge_if_scattered(c, judge);
     return assessed;
@@ -98,8 +96,7 @@ task<page<assessed_collection>> list_assessed_collections(const context& c, cons
     const auto state = c.newest();
     page<assessed_collection> found{{}, listed.next, listed.at};
     assessor judge{*state, evidence_for(c)};
-    WEIR_TRY(const bool has_vaults, vaults::has_vaults(*state));
-    auto runs = make_run_judge(c, *state, judge, has_vaults);
+    auto runs = make_run_judge(c, *state, judge);
     for (const auto& each : listed.items) {
       WEIR_TRY(found.items.emplace_back(), assess_collection(*state, judge, runs, each));
     }

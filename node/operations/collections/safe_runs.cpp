@@ -1,6 +1,5 @@
 #include "node/operations/collections/safe_runs.hpp"
 
-#include "actors/model/vaults/vault_records.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/units.hpp"
 #include "node/operations/core/evidence.hpp"
@@ -68,14 +67,9 @@ result<moment_safety> judge_moment(const context& c, const moment_request& q) {
 
 } // namespace
 
-recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess, bool has_vaults) {
-  return {*c.node->commits.records,
-          state,
-          *c.node->actors.archive,
-          assess,
-          evidence_for(c).read_due,
-          *c.node->actors.stopping,
-          !c.node->has_network() && has_vaults};
+recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess) {
+  return {*c.node->commits.records, state, *c.node->actors.archive, assess, evidence_for(c).read_due,
+          *c.node->actors.stopping};
 }
 
 task<recovery::run_safety> get_run_safety(const context& c, const run_safety_request& q) {
@@ -83,8 +77,7 @@ task<recovery::run_safety> get_run_safety(const context& c, const run_safety_req
     const auto state = c.newest();
     WEIR_TRY(const auto parent, find_collection(c.who, *state, q.id));
     assessor assess{*state, evidence_for(c)};
-    WEIR_TRY(const bool has_vaults, vaults::has_vaults(*state));
-    return make_run_judge(c, *state, assess, has_vaults).judge(parent.id, q.path);
+    return make_run_judge(c, *state, assess).judge(parent.id, q.path);
   });
 }
 

@@ -6,7 +6,7 @@
 namespace weir::api {
 
 /// `state` and `assess` must outlive the judge.
-recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess, bool has_vaults);
+recovery::run_judge make_run_judge(const context& c, const records::reader& state, assessor& assess);
 
 struct run_safety_request : collection_request {
   std::string path;

@@ -82,6 +82,7 @@ struct status_view {
   std::optional<warm::top_up> top_up{};
   std::optional<collection_totals> user_collections{};
   std::optional<quota_view> quota{};
+  bool needs_vault = false;
   void describe(schema::builder& f) {
     f.named("Status");
     schema::describe_verdict(f, verdict, dates);
@@ -97,6 +98,7 @@ struct status_view {
       "What to pay for warm storage, where, and by when. Only for the operator, and while there are costs.");
     describe_user_collections(f, user_collections);
     f("quota", quota, "What the caller may store and has stored, in bytes. Null without a quota.");
+    f("needsVault", needs_vault, "The node has no network, and keeps its data in vaults.");
   }
 };
 
@@ -162,7 +164,9 @@ task<std::optional<next_step>> find_setup_step(context c, monthly_bill bill) {
   if (!c.node->has_network() && has_vaults)
     co_return step{};
   if (!c.node->has_network())
-    co_return step{{"chain", "Connect the node to a chain. Until then, its data is only on this machine.",
+    co_return step{{"chain",
+                    "Add a vault with `weir vault add NAME DIR`, or connect the node to a chain. Until then, its data "
+                    "is only on this machine.",
                     "weir node --chain URL"}};
   if (!bill.market.zero() || !bill.warm.zero())
     co_return step{};
@@ -195,8 +199,10 @@ task<status_view> get_status(const context& c, const no_request&) {
   WEIR_AWAIT(const auto report, read_conditions(c));
   const auto& summary = report.summary;
   status_view view{summary.verdict, summary.dates, summary.contents, condition_list::of(report.conditions)};
-  if (const auto settings = effective_archive_settings(*c.newest(), c.node->actors.archive.get()))
+  if (const auto settings = effective_archive_settings(*c.newest(), c.node->actors.archive.get())) {
     view.is_encrypted = settings->encrypt;
+    view.needs_vault = settings->needs_vault;
+  }
   view.transfers = read_transfers(c);
   view.affected = summary.of(health_of_verdict(summary.verdict));
   WEIR_AWAIT(view.user_collections, read_user_collections(c));

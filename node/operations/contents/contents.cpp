@@ -65,7 +65,7 @@ struct piece_check {
   assessment safety{};
   void describe(schema::builder& f) {
     f.named("PieceCheck");
-    f("readable", readable, "At least one provider returned the blocks.");
+    f("readable", readable, "At least one provider returned the blocks, or without a network a vault.");
     f("detail", detail, "Why none did.");
     schema::describe_assessment(f, safety);
   }

@@ -5,6 +5,7 @@
 #include "actors/model/buckets/rules.hpp"
 #include "actors/model/buckets/succession.hpp"
 #include "actors/model/buckets/warm_wait.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/recovery/runs/run_service.hpp"
 #include "node/operations/contents/uploads.hpp"
@@ -135,8 +136,9 @@ result<std::vector<bucket>> buckets_to_flush(const caller& who, const records::r
   WEIR_TRY(const auto b, r.find<bucket>(waiting.bucket));
   if (!b || waiting.state != content_state::in_bucket)
     return std::vector<bucket>{};
-  WEIR_TRY(const bool waits,
-           waiting.providers.is_warm() ? result<bool>{b->value.every == 0} : is_overflow(r, b->value, waiting));
+  WEIR_TRY(const bool is_free, needs_vault(r));
+  WEIR_TRY(const bool waits, waiting.providers.is_warm() || is_free ? result<bool>{b->value.every == 0}
+                                                                    : is_overflow(r, b->value, waiting));
   return waits ? std::vector{b->value} : std::vector<bucket>{};
 }
 

@@ -2,7 +2,6 @@
 
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/gate/paused_node.hpp"
-#include "actors/model/vaults/vault_records.hpp"
 #include "actors/recovery/catalog/catalog_requests.hpp"
 #include "actors/recovery/catalog/catalog_review.hpp"
 #include "messages/types/times.hpp"
@@ -18,6 +17,11 @@ namespace {
 using recovery::catalog_review;
 
 recovery_check check_catalog(const catalog_review& r, const catalog_view& view) {
+  if (const auto& reach = r.survey.in_vaults)
+    return reach->time.value == 0
+               ? recovery_check{"catalog", "skipped", "No vault has a catalog yet.", {}}
+               : recovery_check{
+                   "catalog", "ok", "Recoverable from a vault as of " + time_text(reach->time.value / 1000) + ".", {}};
   if (r.settings.is_rent_ended)
     return {"catalog", "skipped", "The rent was ended, so no catalog is kept until the node has data again.", {}};
   if (r.settings.catalog && !r.survey.has_pieces && !r.has_waiting_marker)
@@ -106,7 +110,15 @@ catalog_view view_of_catalog(const catalog_review& r, const chain_evidence& chai
     view.kept_until = end;
   if (!r.retrievable.empty() && r.retrievable.back().is_current)
     view.through = r.retrievable.back().part.through;
-  view.checks = {check_catalog(r, view), check_seed_words(r), check_paying_address(r)};
+  view.checks = {check_catalog(r, view), check_seed_words(r)};
+  if (const auto& reach = r.survey.in_vaults) {
+    view.enabled = true;
+    view.through = reach->through;
+    if (reach->time.value != 0)
+      view.recoverable_as_of = reach->time;
+    return view;
+  }
+  view.checks.push_back(check_paying_address(r));
   if (auto history = check_history(r, chain.head))
     view.checks.push_back(*std::move(history));
   return view;
@@ -140,20 +152,18 @@ task<catalog_view> read_catalog_status(const context& c, const no_request&) {
   const auto& actors = c.node->actors;
   return c.run_blocking(
       pool_lane::read,
-      [store = c.node->commits.records, archive = actors.archive, stopping = actors.stopping, chain = evidence_for(c),
-       has_network = c.node->has_network()]() -> result<catalog_view> {
+      [store = c.node->commits.records, archive = actors.archive, stopping = actors.stopping,
+       chain = evidence_for(c)]() -> result<catalog_view> {
         WEIR_TRY(const auto review, recovery::review_catalog(*store, *archive, *stopping));
         auto view = view_of_catalog(review, chain);
-        WEIR_TRY(const bool has_vaults, vaults::has_vaults(*store->snapshot()));
-        if (!has_network && review.retrievable.empty() && has_vaults)
-          view.checks.front() = {
-              "catalog", "skipped", "The node has no network, so only its vaults have a catalog.", {}};
         WEIR_TRY(const auto pause, store->snapshot()->find<cluster::payment_pause>(cluster::payment_pause::key));
         if (pause)
-          view.checks.push_back({"payments", "warning", "Payments are paused, so nothing is repaired or renewed.",
-                                 is_node_read_only(*store->snapshot())
-                                     ? read_only_node
-                                     : "Make sure that the old node is off, and run `weir resume`."});
+          view.checks.push_back(
+              {"payments", "warning",
+               review.settings.needs_vault ? "The node is paused, so its vaults are only read."
+                                           : "Payments are paused, so nothing is repaired or renewed.",
+               is_node_read_only(*store->snapshot()) ? read_only_node
+                                                     : "Make sure that the old node is off, and run `weir resume`."});
         return view;
       });
 }

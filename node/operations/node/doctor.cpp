@@ -51,6 +51,12 @@ result<setup_check> check_encryption(const services& node) {
   constexpr std::string_view name = "encryption";
   const auto state = node.newest();
   WEIR_TRY(const auto settings, effective_archive_settings(*state, node.actors.archive.get()));
+  if (settings.needs_vault)
+    return settings.encrypt
+               ? setup_check{name, check_status::ok, "New data is encrypted before it goes to a vault."}
+               : setup_check{name, check_status::warning,
+                             "Encryption is off, and only a vault that was added with --allow-plain takes such data.",
+                             "Start the node once with --encrypt."};
   if (!settings.encrypt && !node.has_network())
     return setup_check{name, check_status::skipped, "Encryption is off, and no data goes to providers."};
   if (!settings.encrypt)
@@ -112,6 +118,7 @@ public:
     WEIR_TRY(const auto settings, effective_archive_settings(*state, node.actors.archive.get()));
     // The providers of an embedded devnet are in the data folder.
     facts_.has_catalog = !node.options.chain.empty() && settings.catalog;
+    facts_.needs_vault = settings.needs_vault;
     const unix_ms since{node.clock().value - max_backup_age_days * 24 * 3600 * 1000};
     WEIR_TRY(const auto backup, queue::find_external_backup(*state, node.options.data, since));
     facts_.recent_backup = backup.string();
@@ -135,7 +142,8 @@ public:
         request(select_providers{{.wanted = default_copies}, probe_timeout}, facts_.providers);
     }
     check_recovery();
-    check_warm();
+    if (!facts_.needs_vault)
+      check_warm();
     if (!node.options.swarm.empty())
       check_swarm();
     if (!node.options.chain.empty())
@@ -252,7 +260,8 @@ private:
       checks.push_back(*std::move(encryption));
     if (auto reduction = warm_.is_default ? check_data_reduction(*call_.node) : std::nullopt)
       checks.push_back(*std::move(reduction));
-    if (auto budget = check_first_budget(*call_.node, facts_.options, warm_.is_default))
+    if (auto budget =
+            facts_.needs_vault ? std::nullopt : check_first_budget(*call_.node, facts_.options, warm_.is_default))
       checks.push_back(*std::move(budget));
     if (reachability_)
       checks.push_back(*reachability_);

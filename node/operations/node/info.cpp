@@ -1,6 +1,7 @@
 // The node itself: its version, network, resources and configuration.
 #include "node/operations/node/info.hpp"
 
+#include "actors/model/deals/piece_copies.hpp"
 #include "node/config/archive_settings.hpp"
 #include "node/config/cluster_policy.hpp"
 #include "node/operations/node/catalog_status.hpp"
@@ -56,6 +57,7 @@ struct node_view : live_node_view {
   owner_id owner;
   schema::map<std::string> config;
   std::string api_url;
+  bool needs_vault = false;
   void describe(schema::builder& f) {
     f.named("Node");
     f("version", version);
@@ -71,6 +73,7 @@ struct node_view : live_node_view {
     live_node_view::describe(f);
     f("config", config, "The settings in force. Only for the operator.").omit_empty();
     f("apiUrl", api_url, "The setting `api-url`, with which links to this node begin.").omit_empty();
+    f("needsVault", needs_vault, "The node has no network, and keeps its data in vaults.").omit_empty();
   }
 };
 
@@ -82,6 +85,7 @@ result<node_view> get(const context& c, const no_request&) {
   view.head = node.commits.records->head();
   view.owner = c.who.owner;
   view.api_url = node.options.api_url;
+  WEIR_TRY(view.needs_vault, needs_vault(*c.newest()));
   if (c.who.admin) {
     WEIR_TRY(auto options, options_in_force(*c.newest(), node.options));
     WEIR_CHECK(show_stored_settings(*c.newest(), node.actors.archive.get(), options));

@@ -58,7 +58,7 @@ setup_check check_chain(const setup_facts& f) {
   const auto& problem = f.figures.chain_problem;
   if (problem.code == errc::no_network)
     return check_failed("No chain is configured, so no deals are made.",
-                        "Start the node with --chain URL or --devnet.");
+                        "Start the node with --chain URL or --devnet, or add a vault with `weir vault add NAME DIR`.");
   if (f.head && !rpc_reply(f.head).has("result"))
     return check_failed("The chain endpoint did not return its head (" + probe_failure(*f.head) + ").",
                         refuses_token(f.head) ? "Correct the token; see the next check."
@@ -271,15 +271,19 @@ std::vector<setup_check> check_setup(const setup_facts& facts) {
   auto add = [&](std::string_view name, setup_check (*run)(const setup_facts&)) {
     checks.emplace_back(run(facts)).name = name;
   };
-  add("chain", check_chain);
-  add("token", check_chain_token);
-  add("events", check_chain_events);
-  add("funds", check_funds);
-  add("public-url", check_public_url);
-  add("disk", check_disk);
-  add("clock", check_clock);
-  add("providers", check_providers);
-  add("backup", check_backup);
+  if (facts.needs_vault) {
+    add("disk", check_disk);
+  } else {
+    add("chain", check_chain);
+    add("token", check_chain_token);
+    add("events", check_chain_events);
+    add("funds", check_funds);
+    add("public-url", check_public_url);
+    add("disk", check_disk);
+    add("clock", check_clock);
+    add("providers", check_providers);
+    add("backup", check_backup);
+  }
   add("services", check_services);
   if (!facts.options.is_simulated)
     add("access", check_access);

@@ -25,6 +25,7 @@ struct setup_facts {
   std::string recent_backup; ///< outside the data folder, and at most `max_backup_age_days` old; empty if there is none
   std::vector<service_status> services;
   bool has_catalog = false; ///< the records go to providers
+  bool needs_vault = false; ///< see piece_copies.hpp
   bool is_warm = false;     ///< new data goes to warm storage by default
 };
 

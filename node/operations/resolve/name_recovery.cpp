@@ -25,9 +25,10 @@ result<std::unique_ptr<name_recovery_check>> name_recovery_check::open(const con
                                                                        const resolved_name& name) {
   const auto& actors = c.node->actors;
   WEIR_TRY(const auto settings, effective_archive_settings(state, actors.archive.get()));
-  WEIR_TRY(const auto seeds, settings.encrypt || settings.catalog ? std::set<std::string>{} : seeds_in_use(state));
+  WEIR_TRY(const auto seeds,
+           settings.encrypt || settings.has_catalog() ? std::set<std::string>{} : seeds_in_use(state));
   WEIR_TRY(auto unshown, find_unshown_words(state, actors.archive.get(), seeds));
-  const bool is_demo = c.node->options.is_simulated && !settings.catalog && !unshown.any();
+  const bool is_demo = c.node->options.is_simulated && !settings.has_catalog() && !unshown.any();
   if (is_demo || name.kind == "pin" || name.kind == "cid")
     return std::unique_ptr<name_recovery_check>{};
   WEIR_TRY(auto review, recovery::review_catalog(*c.node->commits.records, state, *actors.archive, *actors.stopping));
@@ -145,7 +146,9 @@ result<name_recovery> name_recovery_check::finish() {
                          .detail = std::string{found_.waiting == 0 ? "The paths" : "The paths of the last safe scan"}
                                    + " are recoverable from the seed words, through the data set's index.",
                          .fix = "To keep its own name and its settings too, run `weir catalog write`."};
-  found_.detail = rival != nullptr || review_.retrievable.empty()
+  const bool is_in_vaults = review_.settings.needs_vault;
+  const std::string holders = is_in_vaults ? "the vaults" : "the providers";
+  found_.detail = rival != nullptr || (review_.retrievable.empty() && !is_in_vaults)
                       ? "These names are not recoverable from the seed words yet: "
                       : "The seed words bring back an earlier state. Newer names are not recoverable yet: ";
   if (rival != nullptr)
@@ -153,12 +156,14 @@ result<name_recovery> name_recovery_check::finish() {
   else if (name_.kind != "collection")
     found_.detail += "no readable part of the catalog has this name and its data.";
   else if (files > 0)
-    found_.detail += "the providers lack " + std::to_string(files) + " of them.";
+    found_.detail += holders + " lack " + std::to_string(files) + " of them.";
   else if (!has_rules)
-    found_.detail += "the providers do not know of a changed rule or hold.";
+    found_.detail += holders + " do not know of a changed rule or hold.";
   else
-    found_.detail += "the providers do not know of a deletion or a rename.";
-  if (!review_.settings.catalog)
+    found_.detail += holders + " do not know of a deletion or a rename.";
+  if (is_in_vaults)
+    found_.fix = "An attached vault gets them within 15 minutes. `weir vault sync NAME` does so now.";
+  else if (!review_.settings.catalog)
     found_.fix = "The catalog is off. The operator must start the node once with --catalog.";
   else if (!c_.who.admin)
     found_.fix = "Ask the operator to run `weir catalog write`.";

@@ -264,10 +264,13 @@ operations table() {
           .owned_by(service_ids::warm_accounts),
       define<warm_ops::end>(
           "warm.end", "POST /warm/end", allow::admin,
-          "End the rent of a node that has no data left, and withdraw the funds.",
+          "End the rent of a node that has no data left, or has all of it in a vault, and withdraw the funds.",
           {.status = 202,
-           .description = "It gives up the catalog, so the seed words no longer recover users, keys or settings. "
-                          "The node ends its data sets, and withdraws the funds as they become free. New data or a "
+           .description = "Without data it gives up the catalog, so the seed words no longer recover users, keys or "
+                          "settings, and new data reverts it. "
+                          "With data, a copy is given up only after the vault's file of it was read back, and the node "
+                          "goes on with its vaults alone. "
+                          "The node ends its data sets, and withdraws the funds as they become free. A "
                           "deposit reverts that."})
           .owned_by(service_ids::warm_accounts),
       define<set_budget>("warm.budget", "PUT /warm/budget", allow::admin,

@@ -135,7 +135,7 @@ class Model:
     def sync(self) -> None:
         if self.attached and not self.attached.damaged:
             done = self.home.call("vault", "sync", self.attached.name, "--wait")
-            if self.was_recovered and "lacks an intact file" in done.stdout + done.stderr:  # only the other disk has it
+            if self.was_recovered and ("only other vaults have" in done.stdout or "lacks an intact file" in done.stdout):
                 return
             check(done.returncode == 0, f"{done}")
             self.read_status()
@@ -268,7 +268,7 @@ class Model:
         before = digests_of(newer.drawer)
         self.attach(newer)
         if newer.was_replaced or newer.name not in [each["name"] for each in self.home.get("/vaults")["items"]]:
-            self.home.call("vault", "rm", newer.name)
+            self.home.call("vault", "rm", newer.name, "--force")
             self.home.run("vault", "add", newer.name, self.place)
         self.home.call("vault", "sync", newer.name, "--wait")
         if self.home.vault(newer.name)["state"] == "read-only":
@@ -276,7 +276,7 @@ class Model:
             check(digests_of(newer.drawer) == before, "a read-only vault has changed")
             self.drill(newer)
             self.counts["newer vaults spared"] += 1
-            self.home.run("vault", "rm", newer.name)
+            self.home.run("vault", "rm", newer.name, "--force")
             shutil.rmtree(newer.drawer)
             newer.was_replaced = True
             self.add_vault(newer)

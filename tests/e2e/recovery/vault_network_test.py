@@ -42,7 +42,7 @@ def an_old_vault_hides_nothing_that_providers_have(folder: pathlib.Path) -> None
             same(new.sync("usb")["runs"][0]["run"], 2)
 
 
-def a_vault_is_a_source_and_never_a_copy(folder: pathlib.Path) -> None:
+def with_a_network_a_vault_is_only_a_source(folder: pathlib.Path) -> None:
     vault = folder / "vault"
     with laptop_with_safe_file(folder) as laptop:
         laptop.run("vault", "add", "usb", vault)
@@ -58,7 +58,7 @@ def a_vault_is_a_source_and_never_a_copy(folder: pathlib.Path) -> None:
         [piece] = [each["cid"] for each in laptop.get("/pieces")["items"] if not each["local"]]
         laptop.until(lambda: not laptop.get(f"/deals?state=active&piece={piece}")["items"], "the end of all copies", 60 * DAY, DAY)
         same(laptop.verdict(), "at-risk")
-        laptop.run("vault", "rm", "usb")
+        laptop.run("vault", "rm", "usb", "--force")
         eventually(lambda: laptop.verdict() == "lost", "the loss")
         laptop.run("vault", "add", "usb", drawer.rename(vault))
         eventually(lambda: laptop.verdict() != "lost", "the source")
@@ -109,5 +109,5 @@ def retired_pieces_go_thirty_days_after_the_vault_knows(folder: pathlib.Path) ->
 
 
 if __name__ == "__main__":
-    run_tests([an_old_vault_hides_nothing_that_providers_have, a_vault_is_a_source_and_never_a_copy,
+    run_tests([an_old_vault_hides_nothing_that_providers_have, with_a_network_a_vault_is_only_a_source,
                a_repair_goes_on_as_soon_as_its_vault_is_attached, retired_pieces_go_thirty_days_after_the_vault_knows])

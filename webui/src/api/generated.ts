@@ -189,7 +189,7 @@ export type CidWithDeals = {
   scheduler: string
   hotLeft: string[]
   deals: DealBrief[]
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
@@ -224,7 +224,7 @@ export type CidWithProposals = {
   proposals: Deal[]
   selections: Selection[] // Which providers were selected, and why the others were not.
   unverified: boolean // The CID was imported by a deal's label, and the piece has not been read.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
@@ -445,7 +445,7 @@ export type CollectionWithVerdict = {
   warning?: string // Set while versions are dated in the future.
   backup?: BackupSource // Set if it is a backup, whose next run undoes other changes.
   access?: string // `read` or `write` if another owner has granted it to the caller.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
@@ -494,7 +494,7 @@ export type Content = {
   encryption: Encryption
   storage: Storage
   ipfsIndexing: boolean
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
 }
@@ -543,7 +543,7 @@ export type ContentWithDeals = {
   ipfsIndexing: boolean
   deals: DealBrief[]
   pieces: string[]
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   paths: CollectionPath[] // Its current paths in collections.
@@ -585,7 +585,7 @@ export type ContentWithPlacements = {
   ipfsIndexing: boolean
   deals: DealBrief[]
   pieces: string[]
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   paths: CollectionPath[] // Its current paths in collections.
@@ -742,7 +742,7 @@ export type DatasetDetails = {
   bytesGenerated: number
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   risk: Problem // Why it is at risk or lost. `problem` is that of the preparation.
@@ -825,7 +825,7 @@ export type DatasetWithVerdict = {
   bytesGenerated: number
   skipped: number // Paths that the current scan left out.
   index: string // The root of the index; empty until the first preparation completes.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   risk: Problem // Why it is at risk or lost. `problem` is that of the preparation.
@@ -1055,7 +1055,7 @@ export type Explanation = {
   id: string
   state: ContentState
   safe: boolean // Every copy is active, final and sound.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   sentences: string[]
@@ -1125,7 +1125,7 @@ export type FolderSummary = {
   size: number
   offloaded: number // The number of files that only providers have.
   modified: number // When the newest file was stored.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
@@ -1550,7 +1550,7 @@ export type NameRecovery = {
 }
 
 export type NameSummary = {
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
@@ -1633,6 +1633,7 @@ export type Node = {
   }[]
   config?: Record<string, string> // The settings in force. Only for the operator.
   apiUrl?: string // The setting `api-url`, with which links to this node begin.
+  needsVault?: boolean // The node has no network, and keeps its data in vaults.
 }
 
 export type OldVersionPath = {
@@ -1687,9 +1688,9 @@ export type PeeringEntry = {
 }
 
 export type PieceCheck = {
-  readable: boolean // At least one provider returned the blocks.
+  readable: boolean // At least one provider returned the blocks, or without a network a vault.
   detail: string // Why none did.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
@@ -2215,6 +2216,7 @@ export type RunSafety = {
   obstacle: string // Why no run can become safe; empty if one can.
   recoverable: SyncRun | null // The newest run that they would bring back whole from at least one copy.
   shortfall: string // What that run lacks, as a sentence. Empty if it is safe, or if it only follows the safe one in the usual way.
+  holders: string // Without a network, the vaults that have the safe run, as in `main and spare`.
 }
 
 export type S3Key = {
@@ -2326,7 +2328,7 @@ export type Share = {
 }
 
 export type Status = {
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   contents: Sum
@@ -2340,6 +2342,7 @@ export type Status = {
   topUp: TopUp | null // What to pay for warm storage, where, and by when. Only for the operator, and while there are costs.
   userCollections: CollectionTotals | null // The collections of all owners but the caller. Only for the operator.
   quota: QuotaUse | null // What the caller may store and has stored, in bytes. Null without a quota.
+  needsVault: boolean // The node has no network, and keeps its data in vaults.
 }
 
 export type Storage = 'inherit' | 'market' | 'warm'
@@ -2397,7 +2400,7 @@ export type Sum = {
 
 export type Summary = {
   contents: Sum
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   safe: Sum // Contents whose deals are all active and sound.
@@ -2629,7 +2632,7 @@ export type UserWithUsage = {
   rent: string // The user's share of the rent of warm copies, in attoUSDFC per month.
   fees: string // The fees of warm pieces that the user has caused in the last 30 days, in attoUSDFC.
   lastWrite: number // When the user last stored a file or completed a run; 0 if never.
-  verdict: Verdict // Whether the data is safe with providers.
+  verdict: Verdict // Whether the data is safe with providers, or without a network in a vault.
   asOf: number // The time of the chain's newest head up to which the deals were followed; 0 if unknown.
   keptUntil: number // When providers would no longer have the data if the node did nothing more; 0 if they have none of it. For warm copies it is the account's `keptUntil`, which counts the forecast fees.
   problem: Problem // Why the data cannot become safe.
@@ -2655,10 +2658,22 @@ export type Vault = {
   keepAll: boolean
   expectEvery: number
   warnings: string[] // About its place; only in the response that adds it.
+  upToDate: boolean // It has the newest run of every collection and every upload, of all that it takes.
+  lacks: string[] // Otherwise, some of what it lacks, as in `the newest run of home`.
+  lostFiles: string[] // Up to 20 of the files that it cannot bring back, because their pieces are damaged or gone.
+  sharesDisk: string // The node's folder or a backup's source, if that is on the same file system.
+  pruning: boolean // A requested prune has not ended.
 }
 
 export type VaultList = {
   items: Vault[]
+}
+
+export type VaultPrune = {
+  files: number // The pieces and the parts of the catalog that are no longer needed.
+  size: number // Their size.
+  repackedPieces: number // Without a network, the pieces that are repacked for their dead bytes.
+  deadSize: number // About how much that frees.
 }
 
 export type VaultRun = {
@@ -2666,6 +2681,7 @@ export type VaultRun = {
   owner: string // Its owner.
   run: number // The number of the run.
   ended: number // When the run ended.
+  started: number // When it began, which is the time that names it.
 }
 
 export type Verdict = 'safe' | 'in-progress' | 'unprotected' | 'at-risk' | 'lost'

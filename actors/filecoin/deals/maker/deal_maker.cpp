@@ -6,6 +6,7 @@
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/needs.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/replicas/replicas.hpp"
 #include "actors/model/transfers/requests.hpp"
 #include "actors/model/warm/pull_sources.hpp"
@@ -75,11 +76,11 @@ deal_maker::deal_maker(deal_maker_parts parts, deal_policy policy)
 
 std::vector<event_kind> deal_maker::kinds() {
   using enum event_kind;
-  return {piece_built,     piece_approved, content_wanted,   provider_seen,        provider_changed,
-          chain_back,      message_landed, wallet_created,   replication_changed,  deal_activated,
-          metrics_updated, user_changed,   deal_published,   deal_rejected,        deal_failed,
-          deal_slashed,    deal_unhealthy, payments_resumed, warm_account_changed, deal_expired,
-          store_damaged,   store_repaired, deal_checked,     replica_stored,       vault_changed};
+  return {piece_built,          piece_approved, content_wanted,      provider_seen,  provider_changed, chain_back,
+          message_landed,       wallet_created, replication_changed, deal_activated, metrics_updated,  user_changed,
+          deal_published,       deal_rejected,  deal_failed,         deal_slashed,   deal_unhealthy,   payments_resumed,
+          warm_account_changed, deal_expired,   store_damaged,       store_repaired, deal_checked,     replica_stored,
+          vault_changed,        archive_changed};
 }
 
 /// Marks all pieces that are not placed, and all contents whose terms are open. Placed pieces wait for their renewals.
@@ -135,6 +136,8 @@ void deal_maker::on_event(const event& e) {
   case payments_resumed:
   case warm_account_changed:
     return scheduler_.mark_waiting(false);
+  case archive_changed:
+    return fact_of(e, "holders").empty() ? void() : report_outcome("marking all pieces", start(*newest()));
   case vault_changed: // it may be the only source of a piece that lacks copies
     if (fact_of(e, "attached") == "true")
       scheduler_.mark_waiting(false);
@@ -266,7 +269,8 @@ result<bool> deal_maker::load_plan(target_plan& p) {
     if (x.state == deal_state::intended)
       committer_.begin_delivery(x, true);
   WEIR_TRY(auto found, state->find<piece>(p.key.piece));
-  if (!found || found->value.state == piece_state::retired)
+  WEIR_TRY(const bool is_in_vaults, needs_vault(*state));
+  if (!found || found->value.state == piece_state::retired || is_in_vaults)
     return false;
   p.what = std::move(found->value);
   if (p.key.own.value.empty()) {

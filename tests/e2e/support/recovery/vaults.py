@@ -5,6 +5,7 @@ import itertools
 import json
 import pathlib
 import subprocess
+import tempfile
 from collections.abc import Iterator
 
 from support.accounts.users import As
@@ -33,6 +34,13 @@ def flip_byte(path: pathlib.Path, share: float = 0.5) -> None:
 
 def largest_piece(vault: pathlib.Path) -> pathlib.Path:
     return max((vault / "pieces").iterdir(), key=lambda path: path.stat().st_size)
+
+
+@contextlib.contextmanager
+def other_disk() -> Iterator[pathlib.Path]:
+    """A folder on another file system than the test's own."""
+    with tempfile.TemporaryDirectory(prefix="weir-e2e-", dir="/var/tmp" if tempfile.gettempdir().startswith("/dev/shm") else "/dev/shm") as made:
+        yield pathlib.Path(made)
 
 
 def worries(report: Json) -> list[Json]:

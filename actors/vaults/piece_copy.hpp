@@ -24,7 +24,8 @@ struct copy_outcome {
   std::string unavailable{}; ///< why no source has given the piece intact; empty after a success
 };
 
-/// Blocks. An error is the vault's, or that of `check`. It takes no claim, so it never delays an offload.
+/// Blocks, and reads the file back. An error is the vault's, or that of `check`. It takes no claim, so it never delays
+/// an offload.
 result<copy_outcome> copy_piece(const piece_copy& job, const piece& p);
 
 } // namespace weir::vaults

@@ -12,16 +12,18 @@ namespace weir::vaults {
 struct vault_run_view : vault_run {
   std::string name{};
   owner_id owner{};
+  unix_ms started{};
   void describe(schema::builder& f);
 };
 
 struct vault_view : vault {
   std::string state{};
-  bool is_syncing = false, is_checking = false;
+  bool is_syncing = false, is_checking = false, is_pruning = false, is_up_to_date = false;
   std::vector<vault_run_view> complete{};
-  std::vector<std::string> warnings{};
+  std::vector<std::string> warnings{}, gaps{};
 
-  static vault_view of(const records::reader& state, const vault& record);
+  /// Blocks.
+  static result<vault_view> of(const records::reader& state, const vault& record);
   void describe(schema::builder& f);
 };
 
@@ -43,16 +45,30 @@ struct named_vault_request {
 /// Forgets the vault, and deletes none of its files.
 struct remove_vault_request : named_vault_request {
   using response = nothing;
+  bool is_forced = false;
+  void describe(schema::builder& f);
 };
 
 /// Closes the open buckets. The answer does not wait for their pieces.
 struct sync_vault_request : named_vault_request {
   using response = vault_view;
+  bool takes_over = false;
+  void describe(schema::builder& f);
 };
 
 /// The answer does not wait for the check.
 struct check_vault_request : named_vault_request {
   using response = vault_view;
+};
+
+struct prunable_files {
+  std::uint64_t count = 0, size = 0;
+};
+
+/// Ends the 30 days of the files that are no longer needed. The answer does not wait for their deletion.
+struct prune_vault_request : named_vault_request {
+  using response = prunable_files;
+  bool is_dry_run = false;
 };
 
 } // namespace weir::vaults

@@ -34,13 +34,15 @@ result<std::vector<vault_part>> read_newest_chain(vault_store& store, std::span<
 bool is_whole_chain(std::span<const vault_part> chain);
 
 /// Whether the node went through the state that the part has. Only then may it write to the part's vault.
-result<bool> is_own_history(const records::record_store& store, const catalog_state& own, const part_file& file);
+result<bool> is_own_history(const records::record_store& store, const catalog_state& own, const vault_part& part);
 
 struct part_order {
   recovery::row_source source;
   recovery::part_header header;      ///< that of a base
   std::span<const vault_part> chain; ///< to extend; a base is written if it is empty, too long or too old
   std::uint64_t number = 0;
+  unix_ms
+      time{}; ///< for the file's name. The header has the journal's, which keeps the date of a clock that was ahead.
   std::function<status()> confirm; ///< is called before the file gets its name
 };
 

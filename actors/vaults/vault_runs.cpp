@@ -1,4 +1,4 @@
-#include "actors/recovery/vaults/vault_runs.hpp"
+#include "actors/vaults/vault_runs.hpp"
 
 #include "actors/collections/sync_runs.hpp"
 #include "actors/model/contents/old_part_rules.hpp"
@@ -78,6 +78,7 @@ result<run_coverage> cover_runs(const records::reader& state, const held_pieces&
     WEIR_TRY(const auto found, find_newest_runs(state, pieces, id, std::move(runs)));
     if (found.intact.number != 0)
       coverage.runs.push_back(found.intact);
+    coverage.gains_run = coverage.gains_run || found.intact.number > named;
     if (found.intact.number >= named)
       continue;
     WEIR_TRY(const auto recorded, collections::runs_of(state, id));
@@ -86,6 +87,19 @@ result<run_coverage> cover_runs(const records::reader& state, const held_pieces&
     coverage.loses_run = coverage.loses_run || is_running || found.coming.number >= named;
   }
   return coverage;
+}
+
+result<std::vector<vault_run>> lower_runs(const records::reader& state, const held_pieces& pieces,
+                                          const std::vector<vault_run>& named) {
+  std::vector<vault_run> left;
+  for (const auto& each : named) {
+    WEIR_TRY(auto runs, recovery::candidate_runs(state, each.collection));
+    std::erase_if(runs, [&each](const sync_run& run) { return run.number > each.number; });
+    WEIR_TRY(const auto found, find_newest_runs(state, pieces, each.collection, std::move(runs)));
+    if (found.intact.number != 0)
+      left.push_back(found.intact);
+  }
+  return left;
 }
 
 } // namespace weir::vaults

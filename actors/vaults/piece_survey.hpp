@@ -1,6 +1,6 @@
 #pragma once
 // Compares the pieces in a vault with the node's records.
-#include "actors/recovery/vaults/vault_runs.hpp"
+#include "actors/vaults/vault_runs.hpp"
 #include "storage/vault/vault_layout.hpp"
 
 #include <map>
@@ -20,6 +20,9 @@ struct surveyed_file {
   stored_piece record;
   piece_file file;
   bool is_retired = false;
+
+  /// Whether the vault's own catalog does not know that yet.
+  bool is_newly_retired() const { return is_retired && record.retired.value == 0; }
 };
 
 struct piece_survey {
@@ -28,6 +31,10 @@ struct piece_survey {
   std::vector<piece> missing{}; ///< needed, and not intact in the vault; those with a local file first
   held_pieces held{};
   vault_totals totals{};
+  bool has_lost_files = false;           ///< a needed file is damaged, or has just been found gone
+  std::vector<std::string> lost_files{}; ///< up to 20 of the files in those pieces, and in pieces without a source
+  std::vector<piece> elsewhere{};        ///< missing, and only vaults that are not attached can give them
+  std::vector<cid> to_carry{};           ///< intact here, and to be kept on the node for another vault
 };
 
 /// The file that a vault has of this piece.

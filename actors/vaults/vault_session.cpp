@@ -1,10 +1,16 @@
-#include "actors/recovery/vaults/vault_session.hpp"
+#include "actors/vaults/vault_session.hpp"
 
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/paused_node.hpp"
+#include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/vaults/vault_access.hpp"
+#include "actors/model/vaults/vault_state.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"
+#include "actors/store/holdings/disk_account.hpp"
+#include "actors/vaults/expired_files.hpp"
+#include "actors/vaults/vault_creation.hpp"
 #include "messages/types/times.hpp"
 #include "storage/records/groups/content_groups.hpp"
 #include "storage/support/crash_point.hpp"
@@ -16,8 +22,27 @@ namespace weir::vaults {
 
 namespace {
 
-/// How long a vault keeps a piece after its catalog has retired it, and a catalog after a base has replaced it.
-constexpr std::chrono::milliseconds vault_grace = std::chrono::days{30};
+/// Two readings of one clock differ by less.
+constexpr std::int64_t max_clock_step_ms = 3'600'000;
+
+result<std::optional<epoch>> find_first_packing(const records::reader& state) {
+  std::optional<epoch> first;
+  WEIR_CHECK(state.each<bucket>([&first](const records::stored<bucket>& row) {
+    const auto& b = row.value;
+    if (b.state == bucket_state::init && b.ready != bucket_ready::open && !b.problem.any())
+      first = std::min(first.value_or(b.ready_at), b.ready_at);
+  }));
+  return first;
+}
+
+result<bool> has_leaving_contents(const records::reader& state, std::span<const surveyed_file> files) {
+  for (const auto& each : files) {
+    WEIR_TRY(const bool is_left, each.is_retired ? false : has_old_places(state, each.record.piece));
+    if (is_left)
+      return true;
+  }
+  return false;
+}
 
 /// The newest state whose commits the journal lists.
 result<snapshot> journaled_state(const records::record_store& store) {
@@ -32,20 +57,18 @@ status vault_session::check_running() const {
   return is_cancelled_ || *env_.stopping ? fail(errc::cancelled, "The work on the vault was stopped.") : status{};
 }
 
-result<problem> vault_session::attach(const vault& record) {
+result<attachment> vault_session::attach(const vault& record) {
   if (env_.cluster && record.is_folder())
     return fail(errc::unsupported, "A cluster uses only S3 vaults. Remove this one.");
   WEIR_TRY(store_, env_.vaults->open(record.place));
-  const auto absent = [this](errc code, std::string why) {
+  const auto place = store_->probe();
+  auto top = place ? store_->list({}) : place.error();
+  if (!top && top.error().code == errc::unreachable) {
     forget();
-    return problem{code, std::move(why)};
-  };
-  auto top = store_->list({});
-  if (!top && top.error().code == errc::unreachable)
-    return absent(errc::unreachable, top.error().message);
+    return attachment{{errc::unreachable, top.error().message}};
+  }
   WEIR_TRY(top_, std::move(top));
-  if (top_.empty())
-    return absent(errc::not_found, "It is not at " + record.place + ".");
+  place_ = *place;
   WEIR_TRY(keys_, current_keys(*env_.archive));
   WEIR_TRY(auto mark, read_mark(*store_, top_, keys_->catalog));
   has_sound_mark_ = mark.is_authentic;
@@ -56,9 +79,24 @@ result<problem> vault_session::attach(const vault& record) {
     for (const auto& part : newest)
       mark.id = part.header ? vault_id_of(*part.header) : mark.id;
   }
-  if (mark.id != record.id)
-    return absent(errc::not_found, "It is not at " + record.place + (mark.exists ? ", which has another vault." : "."));
-  return problem{};
+  if (mark.id == record.id)
+    return attachment{};
+  forget();
+  const bool is_same_place =
+      !record.is_folder() || (record.inode != 0 && record.inode == place_.inode && record.device == place_.volume);
+  if (is_same_place && mark.id.empty())
+    return attachment{{errc::corrupt, record.place
+                                          + " was emptied or overwritten. Make sure that it is empty, and run "
+                                            "`weir vault add "
+                                          + record.name + " " + record.place + "` to fill it again."},
+                      true};
+  return attachment{
+      {errc::not_found, "It is not at " + record.place + (mark.exists ? ", which has another vault." : ".")}};
+}
+
+bool vault_session::is_unchanged(bool lacks_room) const {
+  const auto now = store_ && chain_ ? store_->probe() : fail(errc::not_found, "");
+  return now && now->is_same_folder(place_) && (!lacks_room || now->free <= place_.free);
 }
 
 /// Another disk may have taken the place of this one.
@@ -88,7 +126,7 @@ result<bool> vault_session::has_changes() {
   return found || !read;
 }
 
-status vault_session::read_catalog(vault_survey& found) {
+status vault_session::read_catalog(session_survey& found) {
   WEIR_TRY(parts_, list_parts(*store_));
   const auto is_listed = [](const vault_part& known, const part_file& file) {
     return known.file.path() == file.path() && known.file.size == file.size;
@@ -98,13 +136,14 @@ status vault_session::read_catalog(vault_survey& found) {
     WEIR_TRY(chain_, read_newest_chain(*store_, parts_, keys_->catalog, [this] { return check_running(); }));
     found.corrections.damaged +=
         static_cast<std::uint64_t>(std::ranges::count_if(*chain_, [](const auto& part) { return !part.header; }));
-    is_prepared_ = refuses_deletions_ = false;
+    is_prepared_ = has_written_ = false;
     unchanged_until_ = {};
   }
   WEIR_TRY(const auto own, found.state->get<catalog_state>(catalog_state::key));
-  if (!parts_.empty()) {
+  const bool is_taken_over = !parts_.empty() && found.record.accepted_part == parts_.back().path();
+  if (!parts_.empty() && !is_taken_over) {
     // The journal that showed a part to be foreign is compacted later, so that finding stays.
-    WEIR_TRY(const bool is_own, is_own_history(env_.records(), own.value, parts_.back()));
+    WEIR_TRY(const bool is_own, is_own_history(env_.records(), own.value, chain_->back()));
     if (!is_own || found.record.foreign_part == parts_.back().path())
       found.foreign_part = parts_.back().path();
   }
@@ -131,52 +170,80 @@ status vault_session::repair_layout(const vault& record) {
   return {};
 }
 
-result<vault_survey> vault_session::survey(const std::string& name) {
-  vault_survey found;
+status vault_session::survey_position(session_survey& found) {
+  const auto& state = *found.state;
+  const auto& v = found.record;
+  found.is_catalog_whole = is_whole_chain(*chain_);
+  for (const auto& part : *chain_)
+    found.catalog.size += part.file.size;
+  if (found.read_only.any() || !can_extend(state, v))
+    return {};
+  const auto& newest = chain_->back().file;
+  found.catalog.through = revision{newest.through};
+  // During a rolling upgrade the record does not keep `through`.
+  found.catalog.is_recorded = newest.time == v.written.value && (has_written_ || found.catalog.through == v.through);
+  WEIR_TRY(found.catalog.has_changes, has_changes());
+  WEIR_CHECK(state.each<collection>([&found](const records::stored<collection>& row) {
+    found.catalog.has_changes = found.catalog.has_changes || row.rev > found.catalog.through;
+  }));
+  if (!v.keeps_all)
+    found.expired = find_expired_files(env_, state, found.files, parts_, v.prunes.is_open());
+  return {};
+}
+
+/// Half of the node's spare room is left for its own work.
+void vault_session::choose_carried(session_survey& found) const {
+  constexpr std::size_t max_carried = 1000;
+  if (found.read_only.any() || found.elsewhere.empty())
+    return;
+  auto room = shelf_->ledger().disk().spare_room() / 2;
+  for (const auto& p : found.elsewhere)
+    if (const auto size = p.local ? 0 : p.file_size(); size <= room && found.carried.size() < max_carried) {
+      room -= size;
+      found.carried.push_back(p.cid);
+    }
+}
+
+result<session_survey> vault_session::survey(const std::string& name) {
+  session_survey found;
   WEIR_TRY(found.state, journaled_state(env_.records()));
-  WEIR_TRY(const auto record, found.state->get<vault>(name));
+  const auto& state = *found.state;
+  WEIR_TRY(const auto record, state.get<vault>(name));
   found.record = record.value;
   WEIR_TRY(const auto listed, list_pieces(*store_));
-  WEIR_TRY(static_cast<piece_survey&>(found), survey_pieces(*found.state, found.record, listed));
+  WEIR_TRY(static_cast<piece_survey&>(found), survey_pieces(state, found.record, listed));
   WEIR_CHECK(read_catalog(found));
   if (has_sound_mark_) // the listings of an empty mount point, or of another disk, must not count
     WEIR_CHECK(confirm_place(found.record));
-  if (!found.read_only.any())
-    WEIR_CHECK(repair_layout(found.record));
+  if (!found.read_only.any() && !repair_layout(found.record)) // the next write reports what is wrong
+    is_prepared_ = false;
+  WEIR_TRY(place_, store_->probe());
+  found.place = place_;
+  WEIR_TRY(found.shares_disk, find_shared_disk(env_, state, data_, place_));
+  WEIR_CHECK(survey_position(found));
+  WEIR_TRY(found.packing_since, find_first_packing(state));
+  WEIR_TRY(found.is_needed, needs_vault(state));
+  WEIR_TRY(found.is_repacking,
+           found.is_needed && found.record.prunes.is_open() ? has_leaving_contents(state, found.files) : false);
+  found.knows_time = trusted_time(env_).has_value();
+  if (found.has_lost_files) {
+    WEIR_TRY(found.lowered_runs, lower_runs(state, found.held, found.record.runs));
+  }
+  choose_carried(found);
   return found;
 }
 
-bool vault_session::can_extend(const records::reader& state) const {
+bool vault_session::can_extend(const records::reader& state, const vault& record) const {
   // Erasing an owner writes that record again, and removes keys from the journal.
   const auto own = state.get<catalog_state>(catalog_state::key);
   return own && chain_ && is_whole_chain(*chain_) && chain_->back().file.lineage == own->value.lineage
-         && revision{chain_->back().file.through} >= own->rev;
+         && revision{chain_->back().file.through} >= own->rev && chain_->back().file.path() != record.accepted_part;
 }
 
-result<piece_changes> vault_session::delete_expired(const vault_survey& found) {
-  piece_changes deleted;
-  if (found.record.keeps_all || refuses_deletions_ || is_node_paused(*found.state) || !can_extend(*found.state))
-    return deleted;
-  const auto limit = env_.world.wall().value - vault_grace.count();
-  const auto remove = [&](const std::string& path) -> status {
-    WEIR_CHECK(check_running());
-    WEIR_CHECK(confirm_place(found.record));
-    auto removed = store_->remove(path);
-    refuses_deletions_ = !removed && removed.error().code == errc::forbidden;
-    return refuses_deletions_ ? status{} : removed;
-  };
-  const auto kept = std::find_if(parts_.rbegin(), parts_.rend(),
-                                 [limit](const part_file& part) { return part.is_base && part.time <= limit; });
-  for (auto part = parts_.begin(); kept != parts_.rend() && part->number < kept->number && !refuses_deletions_; ++part)
-    WEIR_CHECK(remove(part->path()));
-  for (const auto& each : found.files) {
-    if (refuses_deletions_ || each.record.retired.value == 0 || each.record.retired.value > limit)
-      continue;
-    WEIR_CHECK(remove(each.file.path()));
-    if (!refuses_deletions_)
-      deleted.erased.push_back(each.record);
-  }
-  return deleted;
+status vault_session::remove(const vault& record, const std::string& path) {
+  WEIR_CHECK(check_running());
+  WEIR_CHECK(confirm_place(record));
+  return store_->remove(path);
 }
 
 result<copy_outcome> vault_session::copy(const vault& record, const piece& p) {
@@ -187,20 +254,15 @@ result<copy_outcome> vault_session::copy(const vault& record, const piece& p) {
   return copied;
 }
 
-bool vault_session::lacks(const vault_survey& found, revision wanted) const {
-  return !can_extend(*found.state) || revision{chain_->back().file.through} < wanted
-         || chain_->back().file.time != found.record.written.value;
-}
-
-result<part_outcome> vault_session::write_part(const vault_survey& found, bool has_new_pieces) {
+result<part_outcome> vault_session::write_part(const session_survey& found, const fill_step& step) {
   const auto& state = *found.state;
-  const bool extends = can_extend(state);
+  const bool extends = can_extend(state, found.record) && !step.is_base;
   const auto now = env_.world.wall();
   WEIR_TRY(const auto catalog, recovery::survey_catalog(state, *env_.archive));
   if (!catalog.state || catalog.seed != keys_->seed)
     return fail(errc::changed, "The seed was replaced while the vault's catalog was being written.");
   const auto& own = catalog.state->value;
-  const auto network = read_small_file(data_ / "network", 512).value_or({});
+  const auto network = found.is_needed ? std::string{} : read_small_file(data_ / "network", 512).value_or({});
   recovery::part_header header{{own.generation, own.lineage, {}, state.at()},
                                network.substr(0, network.find('\n')),
                                {},
@@ -214,17 +276,22 @@ result<part_outcome> vault_session::write_part(const vault_survey& found, bool h
   if (header.part.changed.lineage == own.lineage && header.part.changed.rev > state.at())
     return part_outcome{.is_outdated = true}; // a recovery would take the part for one of another history
 
-  const bool is_as_named =
-      extends && !has_new_pieces && found.missing.empty() && chain_->back().file.time == found.record.written.value;
-  WEIR_TRY(auto coverage, cover_runs(state, found.held, found.record.runs,
-                                     revision{is_as_named ? chain_->back().file.through : 0}, now));
-  if (coverage.loses_run && is_whole_chain(*chain_))
+  const bool is_as_named = found.catalog.is_recorded && found.missing.empty()
+                           && std::ranges::all_of(found.files, [](const auto& each) { return each.record.is_named; });
+  auto held = found.held;
+  for (const auto& id : pieces_without_room(found))
+    held.coming.erase(id);
+  WEIR_TRY(auto coverage,
+           cover_runs(state, held, found.record.runs, is_as_named ? found.catalog.through : revision{}, now));
+  if (coverage.loses_run && !coverage.gains_run && !step.is_forced && is_whole_chain(*chain_))
     return part_outcome{};
-
+  const auto trusted = trusted_time(env_).value_or(now);
+  const auto time = std::abs(trusted.value - now.value) > max_clock_step_ms ? trusted : std::min(header.part.time, now);
   const part_order order{{state, data_, *env_.stopping},
                          header,
                          extends ? std::span<const vault_part>{*chain_} : std::span<const vault_part>{},
                          parts_.empty() ? 1 : parts_.back().number + 1,
+                         time,
                          [&] { return confirm_place(found.record); }};
   WEIR_TRY(auto written, write_vault_part(*store_, env_.records(), order, keys_->catalog));
   crash_point("vault.part_stored");
@@ -232,28 +299,22 @@ result<part_outcome> vault_session::write_part(const vault_survey& found, bool h
     chain_->clear();
   parts_.push_back(written.file);
   chain_->push_back(std::move(written));
-  return part_outcome{std::move(coverage.runs), header.part.time};
+  has_written_ = true;
+  return part_outcome{std::move(coverage.runs), time};
+}
+
+result<bool> vault_session::has_room(std::uint64_t size) const {
+  return size <= shelf_->ledger().disk().spare_room();
 }
 
 result<std::uint64_t> vault_session::verify(const surveyed_file& stored) {
   auto checksum = verify_piece(*store_, stored.file, stored.record.checksum, [this] { return check_running(); });
   // A disk that was pulled fails the same way as a bad sector, and then the listing fails or is empty too.
-  const bool is_damaged =
-      !checksum
-      && (checksum.error().code == errc::corrupt
-          || (checksum.error().code == errc::io && !store_->list(pieces_folder).value_or({}).empty()));
+  const bool is_damaged = !checksum
+                          && (checksum.error().code == errc::corrupt
+                              || ((checksum.error().code == errc::io || checksum.error().code == errc::not_found)
+                                  && !store_->list(pieces_folder).value_or({}).empty()));
   return is_damaged ? result<std::uint64_t>{0} : checksum;
-}
-
-result<bool> is_packing(const records::reader& state, epoch closed_until) {
-  bool found = false;
-  WEIR_CHECK(state.each<bucket>([&](const records::stored<bucket>& row) {
-    const auto& b = row.value;
-    found = b.state == bucket_state::init && b.ready != bucket_ready::open && !b.problem.any()
-            && b.ready_at <= closed_until;
-    return !found;
-  }));
-  return found;
 }
 
 } // namespace weir::vaults

@@ -1,4 +1,7 @@
-#include "actors/recovery/vaults/vault_requests.hpp"
+#include "actors/vaults/vault_requests.hpp"
+
+#include "actors/model/vaults/vault_state.hpp"
+#include "storage/records/sync_run_table.hpp"
 
 namespace weir::vaults {
 
@@ -8,20 +11,27 @@ void vault_run_view::describe(schema::builder& f) {
   f("owner", owner, "Its owner.");
   f("run", number, "The number of the run.");
   f("ended", ended, "When the run ended.");
+  f("started", started, "When it began, which is the time that names it.").since(10);
 }
 
-vault_view vault_view::of(const records::reader& state, const vault& record) {
+result<vault_view> vault_view::of(const records::reader& state, const vault& record) {
   vault_view view{record};
   view.is_syncing = record.syncs.is_open();
   view.is_checking = record.checks.is_open();
+  view.is_pruning = record.prunes.is_open();
+  WEIR_TRY(view.gaps, find_gaps(state, record));
+  view.is_up_to_date = view.gaps.empty();
   view.state = !record.is_attached                                      ? "absent"
                : record.is_read_only                                    ? "read-only"
                : record.problem.any()                                   ? "failing"
                : record.totals.missing > 0 || record.written.value == 0 ? "filling"
                                                                         : "ready";
-  for (const auto& run : record.runs)
-    if (const auto parent = state.get<collection>(run.collection))
-      view.complete.push_back({run, parent->value.name, parent->value.owner});
+  for (const auto& run : record.runs) {
+    WEIR_TRY(const auto parent, state.find<collection>(run.collection));
+    WEIR_TRY(const auto known, state.find<sync_run>({run.collection, ~run.number}));
+    if (parent)
+      view.complete.push_back({run, parent->value.name, parent->value.owner, known ? known->value.started : run.ended});
+  }
   return view;
 }
 
@@ -46,12 +56,21 @@ void vault_view::describe(schema::builder& f) {
   f("keepAll", keeps_all);
   f("expectEvery", expect_every_s).in(schema::unit::seconds);
   f("warnings", warnings, "About its place; only in the response that adds it.");
+  f("upToDate", is_up_to_date, "It has the newest run of every collection and every upload, of all that it takes.")
+      .since(10);
+  f("lacks", gaps, "Otherwise, some of what it lacks, as in `the newest run of home`.").since(10);
+  f("lostFiles", lost_files,
+    "Up to 20 of the files that it cannot bring back, because their pieces are damaged or gone.")
+      .since(10);
+  f("sharesDisk", shares_disk, "The node's folder or a backup's source, if that is on the same file system.").since(10);
+  f("pruning", is_pruning, "A requested prune has not ended.").since(10);
 }
 
 void add_vault_request::describe(schema::builder& f) {
   f("name", name, "Up to 32 letters, digits, '-' and '_'.").required();
   f("place", place,
-    "An absolute path on the node's machine, or s3://BUCKET/PREFIX. It must be empty, or a vault of this seed.")
+    "An absolute path on the node's machine, or s3://BUCKET/PREFIX. It must be empty, or a vault of this seed. "
+    "A vault that the node has is moved there.")
       .required();
   f("allowPlain", allows_plain, "Also take the pieces that are not encrypted.");
   f("keepAll", keeps_all, "Never delete a file in it.");
@@ -61,6 +80,18 @@ void add_vault_request::describe(schema::builder& f) {
 
 void named_vault_request::describe(schema::builder& f) {
   f("name", name, "The vault's name.");
+}
+
+void remove_vault_request::describe(schema::builder& f) {
+  named_vault_request::describe(f);
+  f("force", is_forced, "Do so even if it has the only copy of some data.").since(10);
+}
+
+void sync_vault_request::describe(schema::builder& f) {
+  named_vault_request::describe(f);
+  f("takeOver", takes_over,
+    "Write to a vault that has changes which this node lacks. Its catalog keeps them for 30 days.")
+      .since(10);
 }
 
 } // namespace weir::vaults

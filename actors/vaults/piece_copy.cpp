@@ -1,14 +1,14 @@
-#include "actors/recovery/vaults/piece_copy.hpp"
+#include "actors/vaults/piece_copy.hpp"
 
 #include "actors/model/vaults/vault_access.hpp"
 #include "actors/model/vaults/vault_sources.hpp"
-#include "actors/recovery/vaults/piece_survey.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 #include "actors/store/holdings/pieces/plain_packs.hpp"
 #include "actors/store/piece_reader/blocking_reader.hpp"
 #include "actors/store/piece_reader/provider_sources.hpp"
 #include "actors/support/service/directory.hpp"
 #include "actors/support/uplink.hpp"
+#include "actors/vaults/piece_survey.hpp"
 #include "storage/encrypted/range_reader.hpp"
 
 #include <algorithm>
@@ -47,11 +47,23 @@ status await_link(const piece_copy& job, std::uint64_t size) {
   return job.check();
 }
 
+constexpr std::size_t sample_size = 4096;
+
+/// A bucket charges for reads, and has checked the hash of each request, so only the file's last bytes are compared.
+status read_back(const piece_copy& job, const piece_file& file, std::uint64_t checksum, const bytes& sample) {
+  if (job.to.is_folder())
+    return to_status(verify_piece(job.store, file, checksum, job.check));
+  bytes stored(sample.size());
+  WEIR_CHECK(job.store.read(file.path(), file.size - stored.size(), stored));
+  return stored == sample ? status{} : fail(errc::corrupt, "The vault returns other bytes than it was given.");
+}
+
 /// With `is_verified`, the reader returns only the piece's own bytes.
 result<copy_outcome> copy_from(const piece_copy& job, const piece_file& file, const slice_reader& read,
                                bool is_verified, std::uint64_t slice_size) {
   piece_digest digest{!is_verified};
   std::string unavailable;
+  bytes sample;
   const auto produce = [&](const byte_sink& sink) -> status {
     for (std::uint64_t offset = 0; offset < file.size; offset += slice_size) {
       const auto slice = read(offset, std::min(slice_size, file.size - offset));
@@ -60,6 +72,7 @@ result<copy_outcome> copy_from(const piece_copy& job, const piece_file& file, co
         return slice.error();
       }
       digest.update(*slice);
+      sample.assign(slice->end() - static_cast<std::ptrdiff_t>(std::min(slice->size(), sample_size)), slice->end());
       WEIR_CHECK(await_link(job, slice->size()));
       WEIR_CHECK(sink(*slice));
     }
@@ -72,6 +85,8 @@ result<copy_outcome> copy_from(const piece_copy& job, const piece_file& file, co
   WEIR_CHECK(job.check());
   if (!written && unavailable.empty())
     return written.error();
+  if (unavailable.empty())
+    WEIR_CHECK(read_back(job, file, digest.checksum(), sample));
   return copy_outcome{file.size, digest.checksum(), std::move(unavailable)};
 }
 

@@ -2,9 +2,9 @@
 // The work on the files of one vault, and what is known about them while it stays attached. It commits nothing. Every
 // call blocks, and one thread at a time may make one. See docs/internals/vaults.md.
 #include "actors/model/encryption/archive_keys.hpp"
-#include "actors/recovery/vaults/piece_copy.hpp"
-#include "actors/recovery/vaults/piece_survey.hpp"
-#include "actors/recovery/vaults/vault_catalog.hpp"
+#include "actors/recovery/catalog/vault_catalog.hpp"
+#include "actors/vaults/fill_plan.hpp"
+#include "actors/vaults/piece_copy.hpp"
 
 #include <atomic>
 #include <filesystem>
@@ -15,12 +15,18 @@
 
 namespace weir::vaults {
 
-/// A vault, and the records at one revision.
-struct vault_survey : piece_survey {
+struct session_survey : vault_survey {
   snapshot state{};
-  vault record{};
-  std::string foreign_part{};
-  problem read_only{}; ///< why nothing may be written
+  std::string foreign_part{}, shares_disk{};
+  std::vector<cid> carried{};
+  std::optional<std::vector<vault_run>> lowered_runs{}; ///< set after damage
+  bool is_catalog_whole = false;
+};
+
+/// What is at a vault's place.
+struct attachment {
+  problem why{};           ///< it is not the vault; none if it is
+  bool is_emptied = false; ///< the place is the same, and has lost the vault's files
 };
 
 struct part_outcome {
@@ -37,30 +43,33 @@ public:
   /// Ends the running call soon. Any thread may call it.
   void cancel() { is_cancelled_ = true; }
 
-  /// Reads the mark. Returns why the vault is absent, or no problem. The other calls need an attached vault.
-  result<problem> attach(const vault& record);
+  /// Reads the mark. The other calls need an attached vault.
+  result<attachment> attach(const vault& record);
+  /// Whether the place is as the last survey has found it, with no more room if that was lacking. It reads no file.
+  bool is_unchanged(bool lacks_room) const;
   /// The next survey reads the catalog again.
   void forget() { chain_.reset(); }
   /// Whether the node has made a change that counts since the vault's newest part.
   result<bool> has_changes();
 
-  result<vault_survey> survey(const std::string& name);
-  /// Deletes the pieces and the replaced parts whose time has come.
-  result<piece_changes> delete_expired(const vault_survey& found);
+  result<session_survey> survey(const std::string& name);
+  status remove(const vault& record, const std::string& path);
   result<copy_outcome> copy(const vault& record, const piece& p);
-  /// Whether the vault's catalog is damaged, of another lineage, or older than the revision.
-  bool lacks(const vault_survey& found, revision wanted) const;
-  /// Writes nothing if the part would lose a run. With `has_new_pieces` it reviews the unchanged collections too.
-  result<part_outcome> write_part(const vault_survey& found, bool has_new_pieces);
+  /// Unless the step is forced, it writes nothing if the part would lose a run and gain none.
+  result<part_outcome> write_part(const session_survey& found, const fill_step& step);
+  /// Whether the node's own disk can spare this much.
+  result<bool> has_room(std::uint64_t size) const;
   /// Returns the file's checksum, or 0 if it is damaged.
   result<std::uint64_t> verify(const surveyed_file& stored);
 
 private:
   status check_running() const;
   status confirm_place(const vault& record) const;
-  status read_catalog(vault_survey& found);
+  status read_catalog(session_survey& found);
+  status survey_position(session_survey& found);
+  void choose_carried(session_survey& found) const;
   status repair_layout(const vault& record);
-  bool can_extend(const records::reader& state) const;
+  bool can_extend(const records::reader& state, const vault& record) const;
 
   domain env_;
   std::shared_ptr<piece_shelf> shelf_;
@@ -71,13 +80,11 @@ private:
   std::shared_ptr<vault_store> store_;
   std::optional<seed_keys> keys_;
   file_sizes top_;
+  place_state place_;
   std::vector<part_file> parts_;
   std::optional<std::vector<vault_part>> chain_; ///< the newest, as it was read or written
   revision unchanged_until_{};
-  bool has_sound_mark_ = false, is_prepared_ = false, refuses_deletions_ = false;
+  bool has_sound_mark_ = false, is_prepared_ = false, has_written_ = false;
 };
-
-/// Whether a bucket that was closed until then waits for its packing, or is in it.
-result<bool> is_packing(const records::reader& state, epoch closed_until);
 
 } // namespace weir::vaults

@@ -2,10 +2,10 @@
 // The service `vaults`: it adds and removes vaults, and brings each to its wanted state. It runs on the leader.
 //
 // in:  the requests of vault_requests.hpp, failed reads, and the events of buckets, pieces and runs
-// out: vault.changed, vault.removed and vault.piece; requests to close buckets
+// out: vault.changed, vault.removed, vault.piece, and archive.changed with `needs_vault`; requests to close buckets
 // Survives a restart: the records. The position of a vault's catalog is read from the vault.
-#include "actors/recovery/vaults/vault_requests.hpp"
 #include "actors/support/service/service.hpp"
+#include "actors/vaults/vault_requests.hpp"
 
 #include <filesystem>
 #include <memory>

@@ -1,4 +1,4 @@
-#include "actors/recovery/vaults/vault_catalog.hpp"
+#include "actors/recovery/catalog/vault_catalog.hpp"
 
 #include "actors/recovery/catalog/pending_changes.hpp"
 #include "storage/records/store.hpp"
@@ -31,7 +31,7 @@ result<vault_part> write_part_after(vault_store& store, const records::record_st
   auto header = order.header;
   header.part.after = after;
   const auto& part = header.part;
-  part_file file{order.number, part.is_base(), part.lineage, part.through.value, part.time.value};
+  part_file file{order.number, part.is_base(), part.lineage, part.through.value, order.time.value};
   const auto produce = [&](const byte_sink& sink) -> status {
     const auto counting = [&](bytes_view data) {
       file.size += data.size();
@@ -90,7 +90,8 @@ bool is_whole_chain(std::span<const vault_part> chain) {
   return !chain.empty();
 }
 
-result<bool> is_own_history(const records::record_store& store, const catalog_state& own, const part_file& file) {
+result<bool> is_own_history(const records::record_store& store, const catalog_state& own, const vault_part& part) {
+  const auto& file = part.file;
   const revision through{file.through};
   if (file.lineage != own.lineage) { // the first fork point of a lineage is the end of what came from its catalog
     const auto fork = std::ranges::find(own.forks, file.lineage, &fork_point::lineage);
@@ -100,7 +101,7 @@ result<bool> is_own_history(const records::record_store& store, const catalog_st
     return false;
   // A data folder that was copied back uses the same revisions again, at other times.
   WEIR_TRY(const auto time, recovery::time_of_revision(store, through));
-  return time.value == 0 || time.value == file.time;
+  return time.value == 0 || time.value == (part.header ? part.header->part.time.value : file.time);
 }
 
 result<vault_part> write_vault_part(vault_store& store, const records::record_store& records, const part_order& order,

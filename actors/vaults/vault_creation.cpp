@@ -1,18 +1,16 @@
-#include "actors/recovery/vaults/vault_creation.hpp"
+#include "actors/vaults/vault_creation.hpp"
 
 #include "actors/model/encryption/archive_keys.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/queue/job_records.hpp"
 #include "actors/model/vaults/vault_access.hpp"
 #include "actors/model/vaults/vault_sources.hpp"
-#include "actors/recovery/vaults/vault_catalog.hpp"
+#include "actors/recovery/catalog/vault_catalog.hpp"
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/support/file.hpp"
 
 #include <algorithm>
 #include <cctype>
-
-#include <sys/stat.h>
 
 namespace weir::vaults {
 
@@ -43,9 +41,8 @@ status check_new_vault(const records::reader& state, const add_vault_request& re
   if (request.expect_every_s == 0)
     return fail(errc::invalid_argument, "`expectEvery` must be longer than 0.");
   WEIR_TRY(const auto all, state.list<vault>());
-  if (std::ranges::any_of(all, [&name](const auto& other) { return other.value.name == name; }))
-    return fail(errc::already_exists, "A vault has this name already.", name);
-  if (all.size() >= max_vaults)
+  if (all.size() >= max_vaults
+      && std::ranges::none_of(all, [&name](const auto& row) { return row.value.name == name; }))
     return fail(errc::too_large, "The node has too many vaults. Remove one.", {}, std::to_string(max_vaults));
   return {};
 }
@@ -72,29 +69,15 @@ result<std::string> find_existing_vault(vault_store& store, const file_sizes& to
   return std::string{};
 }
 
-bool share_file_system(const fs::path& a, const fs::path& b) {
-  struct stat first {
-  }, second{};
-  return ::stat(a.c_str(), &first) == 0 && ::stat(b.c_str(), &second) == 0 && first.st_dev == second.st_dev;
-}
-
-result<std::vector<std::string>> warnings_for(const domain& env, const records::reader& state, const fs::path& data,
-                                              const vault& record) {
+result<std::vector<std::string>> warnings_for(const domain& env, const records::reader& state, const vault& record) {
   std::vector<std::string> found;
   WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
   if (!settings.encrypt && !record.allows_plain)
     found.emplace_back("The node does not encrypt new data by default, and the vault leaves plain pieces out. Add it "
                        "with --allow-plain to take them.");
-  if (!record.is_folder())
-    return found;
-  if (share_file_system(record.place, data))
-    found.emplace_back(
-        "The vault is on the file system of the node's data, so one failure can take both. Is the disk mounted?");
-  WEIR_TRY(const auto jobs, state.list<queue::queue_job>());
-  for (const auto& job : jobs)
-    if (job.value.settings.kind == "folder" && share_file_system(record.place, job.value.settings.source))
-      found.push_back("The vault is on the file system of " + job.value.settings.source
-                      + ", so one failure can take both.");
+  if (!record.shares_disk.empty())
+    found.push_back("The vault is on the file system of " + record.shares_disk
+                    + ", so one failure can take both, and it makes nothing safe. Is the disk mounted?");
   return found;
 }
 
@@ -120,6 +103,23 @@ status check_vault_folder(const fs::path& folder) {
   return code ? os_error(code.value(), "The folder could not be read", folder) : status{};
 }
 
+result<std::string> find_shared_disk(const domain& env, const records::reader& state, const fs::path& data,
+                                     const place_state& place) {
+  if (place.device == 0)
+    return std::string{};
+  std::vector<std::string> folders{fs::absolute(data).lexically_normal().string()};
+  WEIR_TRY(const auto jobs, state.list<queue::queue_job>());
+  for (const auto& job : jobs)
+    if (job.value.settings.kind == "folder" && job.value.settings.source.starts_with('/'))
+      folders.push_back(job.value.settings.source);
+  for (const auto& folder : folders) {
+    WEIR_TRY(const auto opened, env.vaults->open(folder)); // as a vault, because a source can hang too
+    if (const auto other = opened->probe(); other && other->device == place.device)
+      return folder;
+  }
+  return std::string{};
+}
+
 result<created_vault> create_vault(const domain& env, const fs::path& data, const add_vault_request& request) {
   const auto state = env.look();
   WEIR_CHECK(check_new_vault(*state, request));
@@ -134,16 +134,25 @@ result<created_vault> create_vault(const domain& env, const fs::path& data, cons
   WEIR_TRY(const auto store, env.vaults->open(record.place));
   WEIR_TRY(const auto keys, current_keys(*env.archive));
   WEIR_TRY(const auto seeds, with_retired_keys(*state, keys));
+  WEIR_CHECK(store->probe()); // the calls after it have no time limit
   if (record.is_folder())
     WEIR_CHECK(check_vault_folder(record.place));
   WEIR_TRY(const auto top, store->list({}));
   WEIR_TRY(record.id, find_existing_vault(*store, top, record, seeds));
   WEIR_TRY(const auto others, state->list<vault>());
   for (const auto& other : others)
-    if (other.value.id == record.id)
+    if (other.value.id == record.id && other.value.name != record.name)
       return fail(errc::already_exists,
-                  "This is the vault " + other.value.name + ". If it has moved, remove it and add it again.",
-                  record.place);
+                  "This is the vault " + other.value.name + ". If it has moved, add it under that name.", record.place);
+  WEIR_TRY(const auto known, state->find<vault>(record.name));
+  if (known) {
+    const auto& v = known->value;
+    const bool has_moved = record.id == v.id && record.place != v.place;
+    const bool starts_again =
+        record.id.empty() && v.is_attached && v.problem.code == errc::corrupt && v.written.value == 0;
+    if (!has_moved && !starts_again)
+      return fail(errc::already_exists, "A vault has this name already.", record.name);
+  }
   if (record.id.empty()) {
     record.id = env.world.uuid();
     if (std::error_code code; record.is_folder() && (fs::create_directory(record.place, code), code))
@@ -151,8 +160,11 @@ result<created_vault> create_vault(const domain& env, const fs::path& data, cons
     WEIR_CHECK(store->prepare());
     WEIR_CHECK(write_mark(*store, record.id, keys.catalog));
   }
-  WEIR_TRY(auto warnings, warnings_for(env, *state, data, record));
-  return created_vault{std::move(record), std::move(warnings)};
+  WEIR_TRY(const auto place, store->probe());
+  WEIR_TRY(record.shares_disk, find_shared_disk(env, *state, data, place));
+  record.allows_plain = record.allows_plain || (known && known->value.allows_plain);
+  WEIR_TRY(auto warnings, warnings_for(env, *state, record));
+  return created_vault{std::move(record), std::move(warnings), known.has_value()};
 }
 
 } // namespace weir::vaults
