@@ -13,6 +13,9 @@ add_compile_definitions(CAF_ENABLE_TYPE_ID_CHECKS)
 # libstdc++ checks preconditions in unoptimized code, and CAF 0.17.6 breaks one: it dereferences a null shared_ptr when it
 # spawns an actor without arguments.
 add_compile_definitions(_GLIBCXX_NO_ASSERTIONS)
+# Otherwise a libstdc++ that was built for an old glibc times the waits of condition variables by the wall clock, and a
+# clock that is set back would prolong them by as much.
+add_compile_definitions(_GLIBCXX_USE_PTHREAD_COND_CLOCKWAIT=1)
 if(CMAKE_SYSTEM_PROCESSOR STREQUAL "aarch64")
   # As on x86-64, where all tests run, `char` is signed and a product is rounded before it is added.
   add_compile_options("$<$<COMPILE_LANGUAGE:C,CXX>:-fsigned-char;-ffp-contract=off>")

@@ -11,6 +11,7 @@
 #include "actors/health/outcome/backup_outcomes.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/cluster/context.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/archive_context.hpp"
 #include "actors/model/gate/paused_node.hpp"
@@ -47,6 +48,9 @@ result<std::vector<condition>> find_payment_pause(const records::reader& state) 
     paused.since = pause->value.since;
     if (is_node_read_only(state))
       paused.remedy = read_only_node;
+    WEIR_TRY(const bool is_in_vaults, needs_vault(state));
+    if (is_in_vaults)
+      paused.problem.message = "The node is paused, so its vaults are only read.";
   }
   return found;
 }

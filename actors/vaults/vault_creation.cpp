@@ -11,6 +11,9 @@
 
 #include <algorithm>
 #include <cctype>
+#include <cerrno>
+
+#include <unistd.h>
 
 namespace weir::vaults {
 
@@ -23,12 +26,14 @@ error place_in_use(const std::string& place) {
               place);
 }
 
-/// What systems put on an empty disk, and the empty folders of an interrupted `vault add`.
+/// What systems put on an empty disk or share, and the empty folders of an interrupted `vault add`.
 bool is_harmless_entry(const fs::path& path) {
   const auto name = path.filename().string();
   std::error_code ignored;
   return name == "lost+found" || name == "System Volume Information" || name == "$RECYCLE.BIN"
          || name.starts_with(".Trash") || name == ".fseventsd" || name == ".Spotlight-V100" || name == ".DS_Store"
+         || name.starts_with("._") || name == ".TemporaryItems" || name == "@eaDir" || name == "#recycle"
+         || name == "Thumbs.db" || name == "desktop.ini"
          || ((name == "tmp" || name == pieces_folder || name == catalog_folder) && fs::is_directory(path, ignored)
              && fs::is_empty(path, ignored));
 }
@@ -95,6 +100,8 @@ status check_vault_folder(const fs::path& folder) {
       return fail(errc::invalid_argument, "A vault cannot be inside another vault.", folder.string());
   if (exists && !fs::is_directory(folder, code))
     return fail(errc::invalid_argument, "A vault's place must be a folder.", folder.string());
+  if (!exists && ::access(folder.parent_path().c_str(), W_OK | X_OK) != 0)
+    return os_error(errno, "The vault's folder cannot be created", folder);
   if (!exists || fs::exists(folder / mark_file, code) || !list_parts(*open_folder_vault(folder)).value_or({}).empty())
     return {};
   for (fs::directory_iterator at{folder, code}, end; !code && at != end; at.increment(code))

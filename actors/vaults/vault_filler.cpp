@@ -78,8 +78,8 @@ void note_survey(vault& v, const session_survey& found) {
   v.inode = found.place.inode;
   v.carried = found.carried;
   v.lost_files = found.lost_files;
-  if (found.lowered_runs)
-    v.runs = *found.lowered_runs;
+  if (found.corrected_runs)
+    v.runs = *found.corrected_runs;
   if (!found.is_catalog_whole) {
     v.runs.clear();
     v.through = {};

@@ -84,7 +84,7 @@ void named_vault_request::describe(schema::builder& f) {
 
 void remove_vault_request::describe(schema::builder& f) {
   named_vault_request::describe(f);
-  f("force", is_forced, "Do so even if it has the only copy of some data.").since(10);
+  f("force", is_forced, "Do so even if it has the only copy of some data.").in_query().since(10);
 }
 
 void sync_vault_request::describe(schema::builder& f) {

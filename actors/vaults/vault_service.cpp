@@ -311,6 +311,8 @@ private:
       co_return fail(errc::precondition, "The vault was added with --keep-all, so nothing is deleted in it.", q.name);
     if (is_node_paused(*newest()))
       co_return fail(errc::precondition, awaits_resume);
+    if (!v.is_attached || v.is_read_only)
+      co_return fail(errc::precondition, "The vault cannot be pruned now. " + v.problem.message, q.name);
     WEIR_AWAIT(const auto files,
                c.run_blocking(pool_lane::transfer, [d = env(), v] { return find_prunable_files(d, v); }));
     if (q.is_dry_run)

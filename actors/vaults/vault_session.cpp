@@ -62,6 +62,8 @@ result<attachment> vault_session::attach(const vault& record) {
     return fail(errc::unsupported, "A cluster uses only S3 vaults. Remove this one.");
   WEIR_TRY(store_, env_.vaults->open(record.place));
   const auto place = store_->probe();
+  if (const auto other = std::exchange(other_vault_, {}); other && place && place->is_same_folder(place_))
+    return *(other_vault_ = other);
   auto top = place ? store_->list({}) : place.error();
   if (!top && top.error().code == errc::unreachable) {
     forget();
@@ -90,8 +92,11 @@ result<attachment> vault_session::attach(const vault& record) {
                                             "`weir vault add "
                                           + record.name + " " + record.place + "` to fill it again."},
                       true};
-  return attachment{
+  const attachment absent{
       {errc::not_found, "It is not at " + record.place + (mark.exists ? ", which has another vault." : ".")}};
+  if (mark.is_authentic && record.is_folder())
+    other_vault_ = absent;
+  return absent;
 }
 
 bool vault_session::is_unchanged(bool lacks_room) const {
@@ -176,6 +181,15 @@ status vault_session::survey_position(session_survey& found) {
   found.is_catalog_whole = is_whole_chain(*chain_);
   for (const auto& part : *chain_)
     found.catalog.size += part.file.size;
+  WEIR_TRY(const auto own, state.get<catalog_state>(catalog_state::key));
+  const auto is_start = [this](const fork_point& fork) {
+    return fork.lineage == chain_->back().file.lineage && fork.through == revision{chain_->back().file.through};
+  };
+  if (found.is_catalog_whole && is_node_paused(state) && std::ranges::any_of(own.value.forks, is_start)) {
+    // The node was recovered from this part, whose own records were written before it.
+    WEIR_TRY(auto coverage, cover_runs(state, found.held, {}, {}, env_.world.wall()));
+    found.corrected_runs = std::move(coverage.runs);
+  }
   if (found.read_only.any() || !can_extend(state, v))
     return {};
   const auto& newest = chain_->back().file;
@@ -226,8 +240,8 @@ result<session_survey> vault_session::survey(const std::string& name) {
   WEIR_TRY(found.is_repacking,
            found.is_needed && found.record.prunes.is_open() ? has_leaving_contents(state, found.files) : false);
   found.knows_time = trusted_time(env_).has_value();
-  if (found.has_lost_files) {
-    WEIR_TRY(found.lowered_runs, lower_runs(state, found.held, found.record.runs));
+  if (found.has_lost_files && !found.corrected_runs) {
+    WEIR_TRY(found.corrected_runs, lower_runs(state, found.held, found.record.runs));
   }
   choose_carried(found);
   return found;

@@ -19,7 +19,7 @@ struct session_survey : vault_survey {
   snapshot state{};
   std::string foreign_part{}, shares_disk{};
   std::vector<cid> carried{};
-  std::optional<std::vector<vault_run>> lowered_runs{}; ///< set after damage
+  std::optional<std::vector<vault_run>> corrected_runs{}; ///< set after damage, and after a recovery
   bool is_catalog_whole = false;
 };
 
@@ -81,6 +81,7 @@ private:
   std::optional<seed_keys> keys_;
   file_sizes top_;
   place_state place_;
+  std::optional<attachment> other_vault_; ///< is at the place, and is not read again while that is unchanged
   std::vector<part_file> parts_;
   std::optional<std::vector<vault_part>> chain_; ///< the newest, as it was read or written
   revision unchanged_until_{};

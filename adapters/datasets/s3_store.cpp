@@ -8,6 +8,7 @@
 #include "storage/hash/digest.hpp"
 
 #include <algorithm>
+#include <array>
 #include <charconv>
 #include <thread>
 
@@ -54,10 +55,12 @@ std::int64_t modified_at(const std::string& text, std::int64_t version) {
 /// Only what concerns one object is an error that a data set can skip.
 error refusal(const http::client_response& answer, const std::string& path) {
   const auto code = clients::xml_text(answer.body, "Code");
-  const auto kind = code == "NoSuchKey"                                      ? errc::not_found
-                    : code == "AccessDenied" || code == "InvalidObjectState" ? errc::forbidden
-                    : answer.status == 416                                   ? errc::changed
-                                                                             : errc::io;
+  constexpr std::array of_policy{"AccessDenied", "InvalidObjectState", "ObjectLockedByBucketPolicy",
+                                 "RetentionPolicyNotMet"};
+  const auto kind = code == "NoSuchKey"                      ? errc::not_found
+                    : std::ranges::contains(of_policy, code) ? errc::forbidden
+                    : answer.status == 416                   ? errc::changed
+                                                             : errc::io;
   return fail(kind,
               "S3 answered " + std::to_string(answer.status) + " " + clients::words(code, 64) + ": "
                   + clients::words(clients::xml_text(answer.body, "Message"))
@@ -98,6 +101,16 @@ result<http::client_response> s3_store::send(clients::s3_request request) {
   if (!answer && answer.error().code != errc::cancelled)
     return fail(no_answer, "S3 did not answer: " + answer.error().message, url_of(call.request.key));
   return answer;
+}
+
+/// Amazon S3 can forbid overwriting only by a policy that asks for `If-None-Match`. It is not sent unasked, because it
+/// also keeps a damaged object from being replaced.
+status s3_store::create(clients::s3_request request) {
+  const auto plain = send(request);
+  if (plain || plain.error().code != errc::forbidden)
+    return plain ? status{} : plain.error();
+  request.fields.set("If-None-Match", "*");
+  return send(std::move(request)) ? status{} : plain.error();
 }
 
 status s3_store::sleep(std::chrono::milliseconds time) {
@@ -193,9 +206,8 @@ status s3_store::upload(const std::string& name, const vaults::file_producer& pr
     WEIR_CHECK(produce(append));
     if (!id.empty())
       WEIR_CHECK(send_part());
-    WEIR_CHECK(send(id.empty() ? clients::s3_request::put(name, std::move(part))
-                               : clients::s3_request::finish_parts(name, id, etags)));
-    return {};
+    return create(id.empty() ? clients::s3_request::put(name, std::move(part))
+                             : clients::s3_request::finish_parts(name, id, etags));
   }();
   if (!uploaded && !id.empty())
     (void)send(clients::s3_request::drop_parts(name, id));

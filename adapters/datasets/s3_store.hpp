@@ -35,6 +35,7 @@ public:
 private:
   /// The response is a success. errc::cancelled also during the delay before a retry.
   result<http::client_response> send(clients::s3_request request);
+  status create(clients::s3_request request);
   status sleep(std::chrono::milliseconds time);
   std::string url_of(const std::string& name) const;
 

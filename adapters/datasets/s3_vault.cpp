@@ -32,6 +32,8 @@ public:
       return status{};
     };
     auto done = with_client([&](s3_store& client) { return client.read(range, append); });
+    if (!done && (done.error().code == errc::forbidden || done.error().code == errc::io)) // both would mean damage
+      return fail(errc::protocol, done.error().message, done.error().value);
     if (done || done.error().code != errc::changed)
       return done;
     return fail(errc::corrupt, "The vault's file is truncated.", done.error().value);

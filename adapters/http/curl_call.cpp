@@ -230,7 +230,8 @@ bool curl_call::head_arrived() {
   if (request_.range && status < 300) {
     auto got = parse_content_range(head_.fields.get("Content-Range").value_or(""));
     auto wanted = *request_.range;
-    if (status != 206 || !got || got->offset != wanted.offset || got->length > wanted.length)
+    const bool has_part = status == 206 || status == 200; // `rclone serve s3` sends the latter with a range
+    if (!has_part || !got || got->offset != wanted.offset || got->length > wanted.length)
       return refuse(fail(errc::protocol, "The server did not return the requested range.", request_.url));
   } else if (request_.range) {
     allowed_ = request_.max_body; // an error's text

@@ -3,6 +3,8 @@
 #include "adapters/http/retry_after.hpp"
 #include "adapters/http/url.hpp"
 #include "adapters/s3/s3_xml.hpp"
+#include "messages/types/base64.hpp"
+#include "storage/hash/md5.hpp"
 
 #include <cstdlib>
 
@@ -50,6 +52,11 @@ s3_request s3_request::drop_parts(std::string key, std::string upload) {
 
 s3_call s3_session::begin(s3_request request) const {
   auto hash = to_hex(sha2_256(request.body.view));
+  if (request.verb == "PUT") { // a bucket with a default retention refuses a write without it
+    md5_stream md5;
+    md5.update(request.body.view);
+    request.fields.set("Content-MD5", base64_encode(md5.current()));
+  }
   return {std::move(request), std::move(hash), retry_schedule{options_.retries}};
 }
 

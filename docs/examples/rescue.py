@@ -261,7 +261,9 @@ def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
             set_attributes(folder, mode, attributes)
 
 if __name__ == "__main__":
-    found = sorted(path for path in Path(sys.argv[1]).rglob("*") if path.is_file()) if len(sys.argv) == 3 else []
+    OF_SYSTEMS = re.compile(r"(^|/)(\._|\.DS_Store$|@eaDir/|Thumbs\.db$|desktop\.ini$)")  # macOS, a NAS and Windows add these
+    found = sorted(path for path in Path(sys.argv[1]).rglob("*")
+                   if path.is_file() and not OF_SYSTEMS.search(path.relative_to(sys.argv[1]).as_posix())) if len(sys.argv) == 3 else []
     if not found or any(Path(sys.argv[2]).glob("*")) or not shutil.which("age"):
         sys.exit(__doc__)
     if sys.stdin.isatty():

@@ -167,7 +167,7 @@ interface ClusterApi @0xd7523751a13e703d {
   # Make another member the leader.
   # `cluster.transfer`. For the operator.
   resume @5 (request :ClusterResumeRequest);
-  # Allow deals and payments again after a recovery or an import.
+  # Let the node pay and write to its vaults again after a recovery or an import.
   # `cluster.resume`. For the operator.
   pinsAdd @6 (request :ClusterPinsAddRequest) -> ClusterPin;
   # Pin a CID on several members of the cluster, which fetch it if need be. The response comes when the pin is committed. GET /cluster/status/{cid} shows the copies. Pinning a CID again replaces its options.

@@ -77,8 +77,10 @@ long_sim() {
   local share=$(((last - first) / $(nproc) + 1))
   echo "long: the simulator has the seeds $seeds. \`./dev sim SEED\` replays one."
   seq "$first" "$share" "$last" | awk -v share="$share" -v last="$last" '{ print $1 "-" ($1 + share > last ? last : $1 + share - 1) }' |
-    xargs -P "$(nproc)" -n 1 build/release/weir_sim
+    xargs -P "$(nproc)" -n 1 build/release/weir_sim "$@"
 }
+
+long_sim_vaults() { long_sim --vaults; }
 
 long_dashboard() { tests/webui/run.sh; }
 long_model() { run_seeds 200 model_test.py; }
@@ -107,7 +109,7 @@ long_warm_year() { python3 tests/e2e/filecoin/warm_year.py --days "${WEIR_WARM_D
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard sim model model_names model_network model_vaults model_home recover kills ffs_kills disk_damage cluster_simulation partitions
+  local all=(ffs_steps slow_cases dashboard sim sim_vaults model model_names model_network model_vaults model_home recover kills ffs_kills disk_damage cluster_simulation partitions
     upgrade cluster_model cluster_model_home model_years cluster_model_years model_progress cluster_model_progress model_upkeep years warm_year
     ordinary_year home institute gcc)
   local part failed=() skipped=() status started

@@ -1,25 +1,10 @@
 #include "storage/vault/timed_calls.hpp"
 
 #include <condition_variable>
-#include <ctime>
 #include <mutex>
 #include <thread>
 
-#include <pthread.h>
-
 namespace weir::vaults {
-
-namespace {
-
-/// `wait_for` follows the wall clock in a libstdc++ that was built for an old glibc, and that clock can jump.
-void wait_by_steady_clock(std::condition_variable& event, std::unique_lock<std::mutex>& lock,
-                          std::chrono::steady_clock::time_point until) {
-  const auto time = until.time_since_epoch() / std::chrono::nanoseconds{1};
-  const timespec end{time / std::nano::den, time % std::nano::den};
-  ::pthread_cond_clockwait(event.native_handle(), lock.mutex()->native_handle(), CLOCK_MONOTONIC, &end);
-}
-
-} // namespace
 
 status timed_calls::await(std::function<void()> work, std::chrono::milliseconds limit) const {
   constexpr std::chrono::milliseconds step{250}; // the flag `stopping` wakes nobody
@@ -42,7 +27,7 @@ status timed_calls::await(std::function<void()> work, std::chrono::milliseconds 
 
   std::unique_lock lock{call->mutex};
   for (const auto end = std::chrono::steady_clock::now() + limit; !call->has_ended;) {
-    wait_by_steady_clock(call->ended, lock, std::min(end, std::chrono::steady_clock::now() + step));
+    call->ended.wait_until(lock, std::min(end, std::chrono::steady_clock::now() + step));
     const bool stops = stopping_ && *stopping_;
     if (call->has_ended || (!stops && std::chrono::steady_clock::now() < end))
       continue;

@@ -40,7 +40,8 @@ public:
 
   /// The files that are directly in the folder, which is empty for the top. A missing folder has none.
   virtual result<file_sizes> list(const std::string& folder) = 0;
-  /// Fills `out`. errc::not_found for a missing file, and errc::corrupt for one that is too short.
+  /// Fills `out`. errc::not_found for a missing file, and errc::corrupt for one that is too short. errc::protocol if
+  /// a server refuses the read, which says nothing about the file.
   virtual status read(const std::string& name, std::uint64_t offset, std::span<std::uint8_t> out) = 0;
   /// The file gets its name only when it is complete and durable. An error of `produce` is returned unchanged.
   virtual status write(const std::string& name, const file_producer& produce) = 0;

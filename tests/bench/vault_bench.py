@@ -1,9 +1,12 @@
 #!/usr/bin/env python3
 """A vault in a folder beside restic, on the node of `weir init --network none`. home_folder.py has the files.
 
+safe: the wall time from `weir backup` until `weir status --wait` ends, against `restic backup`. Both write to another file system.
 fill: the wall time from `weir vault add` until `weir vault sync --wait` ends, with local pieces, against `restic copy` to a new repository.
 restore: the wall time of `weir recover --vault`, the node's start and `weir get`, against `restic restore`.
 night: the bytes of the files that a night with five edited files adds to the vault or replaces, against the same for restic's repository.
+recovered: the bytes that the first backup after a recovery and a restore adds, as a share of the vault.
+pruned: the vault's size after all those nights and `weir vault prune`, against restic's after `forget --prune`. Both keep only the last night.
 The times are the medians of the runs, with a warm page cache. Exit status 1: a floor was missed.
 """
 import argparse
@@ -24,10 +27,11 @@ sys.path[:0] = [str(TESTS / "e2e"), str(TESTS / "interop")]
 import home_folder  # noqa: E402
 from installed import restic_binary  # noqa: E402
 from support.harness import check, scratch  # noqa: E402
-from support.recovery.vaults import NAME, Computer, computer  # noqa: E402
+from support.recovery.vaults import NAME, Computer, computer, other_disk  # noqa: E402
 from support.values import MIB  # noqa: E402
 
 MAX_FILL_RATIO, MAX_RESTORE_RATIO, MAX_NIGHT_RATIO, NIGHT_ALLOWANCE = 1.5, 4, 2, 1.5e6
+MAX_SAFE_RATIO, MAX_PRUNED_RATIO, MAX_RECOVERED_SHARE = 1.5, 1.3, 0.02
 EDITED_FILES, EDIT_SIZE = 5, 200
 Row = dict[str, object]
 
@@ -47,10 +51,14 @@ def bytes_written(top: pathlib.Path, work: Callable[[], object]) -> int:
     return sum(size for _, _, size in files() - before)
 
 
+def size_of(top: pathlib.Path) -> int:
+    return sum(path.stat().st_size for path in top.rglob("*") if path.is_file())
+
+
 class Bench:
-    def __init__(self, folder: pathlib.Path, home: Computer) -> None:
+    def __init__(self, folder: pathlib.Path, disk: pathlib.Path, home: Computer) -> None:
         self.folder, self.home = folder, home
-        self.source, self.vault, self.repository = folder / "source", folder / "vault", folder / "restic"
+        self.source, self.vault, self.repository = folder / "source", disk / "vault", disk / "restic"
 
     def restic(self, *words: object, repository: pathlib.Path | None = None) -> None:
         subprocess.run([restic_binary(), "--cache-dir", self.folder / "cache", "-q", "-r", repository or self.repository, *map(str, words)],
@@ -59,6 +67,35 @@ class Bench:
     def fill(self, name: str, place: pathlib.Path) -> None:
         self.home.run("vault", "add", name, place)
         check(self.home.sync(name)["runs"], "the vault has no run")
+
+    def time_safe(self) -> tuple[float, float]:
+        with other_disk() as disk, computer(self.folder) as new:
+            new.init("--vault", disk / "vault", "--keep-free", "none")
+            new.start()
+            ours = seconds_of(lambda: (new.run("backup", self.source, NAME), new.run("status", NAME, "--wait")))
+        shutil.rmtree(new.home)
+        with other_disk() as disk:
+            self.restic("init", repository=disk)
+            return ours, seconds_of(lambda: self.restic("backup", self.source, repository=disk))
+
+    def prune(self) -> tuple[int, int]:
+        self.home.run("collection", "change", NAME, "--keep-last", 1, "--keep-within", "0s", "--keep-monthly", "0",
+                      "--keep-yearly", "0")
+        self.home.run("collection", "prune", NAME)
+        self.home.sync()
+        self.home.run("vault", "prune", "main")
+        self.restic("forget", "--keep-last", 1, "--prune")
+        return size_of(self.vault), size_of(self.repository)
+
+    def share_after_recovery(self) -> float:
+        self.home.node.stop()
+        with computer(self.folder) as new:
+            new.recover(self.home.words, "--vault", self.vault)
+            new.start()
+            new.run("get", NAME, "-o", restored := self.folder / "restored")
+            new.run("resume")
+            before = size_of(self.vault)
+            return bytes_written(self.vault, lambda: (new.back_up(restored), new.sync())) / before
 
     def time_fill(self) -> tuple[float, float]:
         copy = self.folder / "copy"
@@ -94,17 +131,23 @@ class Bench:
 
     def rows(self, options: argparse.Namespace) -> Iterator[Row]:
         home_folder.fill(self.source, home_folder.Amount(options.files, options.size * MIB))
-        self.home.init("--vault", self.vault)
+        self.home.init("--vault", self.vault, "--keep-free", "none")
         self.home.start()
         self.home.await_run(self.home.back_up(self.source))
         self.restic("init")
         self.restic("backup", self.source)
-        for row, measure, limit in (("fill", self.time_fill, MAX_FILL_RATIO), ("restore", self.time_restore, MAX_RESTORE_RATIO)):
+        for row, measure, limit in (("safe", self.time_safe, MAX_SAFE_RATIO), ("fill", self.time_fill, MAX_FILL_RATIO),
+                                    ("restore", self.time_restore, MAX_RESTORE_RATIO)):
             ours, theirs = map(statistics.median, zip(*(measure() for _ in range(options.runs)), strict=True))
             yield {"row": row, "s": ours, "restic, s": theirs, "ratio": ours / theirs, "missed": ours > limit * theirs}
         ours, theirs = map(statistics.mean, zip(*self.nights(options.nights), strict=True))
         yield {"row": "night", "MB": ours / 1e6, "restic, MB": theirs / 1e6, "ratio": ours / theirs,
                "missed": ours > MAX_NIGHT_RATIO * theirs + NIGHT_ALLOWANCE}
+        ours, theirs = self.prune()
+        yield {"row": "pruned", "MB": ours / 1e6, "restic, MB": theirs / 1e6, "ratio": ours / theirs,
+               "missed": ours > MAX_PRUNED_RATIO * theirs}
+        share = self.share_after_recovery()
+        yield {"row": "recovered", "percent": 100 * share, "missed": share > MAX_RECOVERED_SHARE}
 
 
 def main() -> int:
@@ -115,8 +158,8 @@ def main() -> int:
     parser.add_argument("--nights", type=int, default=30)
     parser.add_argument("--json", action="store_true")
     options, has_missed = parser.parse_args(), False
-    with scratch() as folder, computer(folder) as home:
-        for row in Bench(folder, home).rows(options):
+    with scratch() as folder, other_disk() as disk, computer(folder) as home:
+        for row in Bench(folder, disk, home).rows(options):
             has_missed |= row["missed"]
             figures = "  ".join(f"{label} {value:.3f}" for label, value in row.items() if label not in ("row", "missed"))
             text = f"{row['row']:10}{figures}" + ("  misses the floor" if row["missed"] else "")

@@ -5,7 +5,8 @@ usage: WEIR_BINARY=PATH released.py NAME
 
 Writes tests/data/released/NAME/: node.tar.gz (a data folder), node.json (what is in that folder), cluster.tar.gz (the
 folders of three members and their devnet), archive.tar.gz (a devnet with the pieces of a lost node, and its seed words),
-backup.tar.gz (a node with two runs of `weir backup`, and its devnet) and plain.tar.gz (nodes without a network).
+backup.tar.gz (a node with two runs of `weir backup`, and its devnet), plain.tar.gz (nodes without a network), and
+vault.tar.gz (such a node with its vault).
 The recorded data is never edited. The keys and tokens in it belong to its own devnet only.
 """
 import json
@@ -22,6 +23,7 @@ from support.releases.released_archive import fill_archive
 from support.releases.released_backup import fill_backup
 from support.releases.released_cluster import fill_cluster
 from support.releases.released_plain import fill_plain
+from support.releases.released_vault import fill_vault
 
 RUNTIME_FILES = ("reserve", "addresses.json", "addresses.spare", "LOG", "LOG.old")
 
@@ -89,7 +91,7 @@ def record(target):
             node.kill()
         archive(folder, ["node"], target / "node.tar.gz")
     for fill_folder, name in ((fill_cluster, "cluster.tar.gz"), (fill_archive, "archive.tar.gz"), (fill_backup, "backup.tar.gz"),
-                              (fill_plain, "plain.tar.gz")):
+                              (fill_plain, "plain.tar.gz"), (fill_vault, "vault.tar.gz")):
         with scratch() as folder:
             archive(folder, fill_folder(folder), target / name)
 

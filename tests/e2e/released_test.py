@@ -9,7 +9,7 @@ import tarfile
 from support.clients.ffs_tenant import HOT, Tenant
 from support.harness import ROOT, Skipped, check, run_tests, weir
 from support.node.faults import event, six_with_six
-from support.releases import released_archive, released_backup, released_cluster, released_features
+from support.releases import released_archive, released_backup, released_cluster, released_features, released_vault
 from support.releases.recording import RELEASES, files_of, open_node, stored_records, tenant_bytes
 from support.servers.webhook_receiver import Receiver, is_signed
 
@@ -127,6 +127,15 @@ def a_released_node_is_recovered_from_its_seed_words(folder):
         released_archive.check_archive(folder / archive.parent.name)
 
 
+def a_released_vault_opens_whole_and_goes_on(folder):
+    archives = sorted(RELEASES.glob("*/vault.tar.gz"))
+    check(archives, "no release has a recorded vault")
+    for archive in archives:
+        with tarfile.open(archive) as tar:
+            tar.extractall(folder / archive.parent.name)
+        released_vault.check_vault(folder / archive.parent.name)
+
+
 def released_backups(folder):
     archives = sorted(RELEASES.glob("*/backup.tar.gz"))
     check(archives, "no release has a recorded backup")
@@ -146,6 +155,7 @@ def a_released_backup_continues_after_a_recovery(folder):
         released_backup.check_recovered(place)
 
 
-run_tests([a_released_data_folder_opens_and_makes_deals, a_released_cluster_opens_and_makes_deals,
+run_tests([a_released_vault_opens_whole_and_goes_on,
+           a_released_data_folder_opens_and_makes_deals, a_released_cluster_opens_and_makes_deals,
            a_released_node_is_recovered_from_its_seed_words, a_released_backup_continues_after_an_upgrade,
            a_released_backup_continues_after_a_recovery])

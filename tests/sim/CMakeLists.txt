@@ -18,7 +18,7 @@ add_library(weir_sim_model STATIC main.cpp simulation.cpp ${model_sources})
 target_link_libraries(weir_sim_model PUBLIC weir_node)
 # Compiling them with optimization takes longer than running them without.
 set_source_files_properties(main.cpp simulation.cpp model/faults.cpp model/site.cpp model/status_rules.cpp model/user.cpp
-  world/computer.cpp PROPERTIES COMPILE_OPTIONS "${WEIR_COLD_OPTIONS}")
+  model/vault_faults.cpp world/computer.cpp PROPERTIES COMPILE_OPTIONS "${WEIR_COLD_OPTIONS}")
 target_link_libraries(weir_sim PRIVATE weir_sim_model)
 if(WEIR_ALLOCATOR)
   target_link_options(weir_sim PRIVATE ${WEIR_ALLOCATOR})
@@ -27,4 +27,5 @@ endif()
 # One seed for each site, which together reach every reason of the gate; and one that must replay through its faults.
 add_test(NAME sim_seeds COMMAND weir_sim 3 4 5 --days 60 --reasons)
 add_test(NAME sim_replay COMMAND weir_sim 7 --days 20 --twice)
-set_tests_properties(sim_seeds sim_replay PROPERTIES LABELS full TIMEOUT 1500 COST 1000)
+add_test(NAME sim_vaults COMMAND weir_sim 5 7 --vaults --days 40)
+set_tests_properties(sim_seeds sim_replay sim_vaults PROPERTIES LABELS full TIMEOUT 1500 COST 1000)

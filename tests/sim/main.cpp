@@ -26,6 +26,7 @@ namespace {
 constexpr const char* usage = R"(usage: weir_sim SEED|FIRST-LAST... [OPTION...]
   --days N     the days that the node runs for each seed (default: 182)
   --show WHAT  print the story, the events or the traffic as they happen
+  --vaults     simulate a home with two vaults, without a network for two seeds in three
   --twice      run each seed twice, and fail if the digests differ
   --reasons    fail if the release gate never gave one of its reasons (default for 24 seeds or more)
   --keep       keep each seed's folder in /dev/shm
@@ -38,7 +39,7 @@ struct batch_options {
   std::vector<std::uint64_t> seeds;
   int days = 182;
   std::optional<trace_level> shown;
-  bool runs_twice = false, needs_reasons = false, keeps_folders = false;
+  bool runs_twice = false, needs_reasons = false, keeps_folders = false, has_vaults = false;
 };
 
 /// In memory that a seed's process shares with the batch's.
@@ -73,6 +74,8 @@ std::optional<batch_options> read_options(std::span<char*> words) {
       options.runs_twice = true;
     } else if (word == "--reasons") {
       options.needs_reasons = true;
+    } else if (word == "--vaults") {
+      options.has_vaults = true;
     } else if (word == "--keep") {
       options.keeps_folders = true;
     } else if (word == "--days" && read_number(next, options.days) && options.days > 0) {
@@ -86,7 +89,8 @@ std::optional<batch_options> read_options(std::span<char*> words) {
       return std::nullopt;
     }
   }
-  options.needs_reasons = options.needs_reasons || options.seeds.size() >= seeds_that_reach_each_reason;
+  options.needs_reasons =
+      options.needs_reasons || (options.seeds.size() >= seeds_that_reach_each_reason && !options.has_vaults);
   return options.seeds.empty() ? std::nullopt : std::optional{options};
 }
 
@@ -98,7 +102,7 @@ std::optional<batch_options> read_options(std::span<char*> words) {
   ::setenv("TMPDIR", folder.c_str(), 1);
   ::dup2(::open("/dev/null", O_RDONLY), STDIN_FILENO); // the commands must not find a terminal
   begin_trace(seed, options.shown.has_value(), options.shown.value_or(trace_level::story));
-  const auto plan = simulate(seed, options.days, folder);
+  const auto plan = simulate(seed, options.days, options.has_vaults, folder);
   for (std::size_t i = 0; i < report.permits.size(); ++i)
     report.permits[i] += permits_issued(static_cast<release_reason>(i));
   trace_digest().copy(report.digest.data(), report.digest.size() - 1);

@@ -34,6 +34,7 @@ public:
     for (int number = 0; number < site_.setup.days; ++number)
       spend_day(number);
     faults_.heal_all();
+    attach_disks();
     rules_.check_contents();
     rules_.check_everything_is_readable();
     site_.node.stop_node();
@@ -46,13 +47,27 @@ private:
     const bool is_quiet = number >= setup.days - std::min(quiet_days, setup.days / 3);
     is_quiet ? faults_.heal_all() : faults_.heal_due();
     const bool may_change_folder = rules_.check_daily();
-    if (number % days_between_reviews == days_between_reviews - 1)
+    if (number % days_between_reviews == days_between_reviews - 1) {
+      attach_disks();
       rules_.check_contents();
+    }
+    if (setup.do_disks_take_turns && !site_.troubles.has_vault_fault) {
+      const auto turn = static_cast<std::size_t>(number / 7 % 2);
+      site_.disks.pull(vault_names.at(1 - turn));
+      site_.disks.attach(vault_names.at(turn));
+    }
     user_.spend_day(may_change_folder);
     if (!setup.is_warm())
       follow_archive_calendar(number);
     if (!is_quiet && setup.fault_interval != 0 && dice_.one_in(static_cast<std::uint64_t>(setup.fault_interval)))
       faults_.strike();
+  }
+
+  void attach_disks() {
+    if (!site_.setup.has_vaults || site_.troubles.has_vault_fault)
+      return;
+    site_.disks.attach_all();
+    sleep_exactly(std::chrono::minutes{1});
   }
 
   /// The users store their archives, and the machine is then off until a few weeks before the first deal ends.
@@ -85,9 +100,9 @@ private:
 
 } // namespace
 
-std::string simulate(std::uint64_t seed, int days, const std::filesystem::path& folder) {
+std::string simulate(std::uint64_t seed, int days, bool has_vaults, const std::filesystem::path& folder) {
   dice choices{seed};
-  const auto chosen = plan::of(seed, days, choices);
+  const auto chosen = has_vaults ? plan::with_vaults(seed, days, choices) : plan::of(seed, days, choices);
   begin_scheduling(choices.split(), chosen.calendar);
   seed_entropy(choices.split());
   simulate_file_times();

@@ -53,7 +53,7 @@ result<std::vector<condition>> find_vault_conditions(const records::reader& stat
     } else if (v.problem.code == errc::unreachable) { // the sources of some pieces do not answer, as on a journey
       made.severity = severity::notice;
       made.aged_severity = severity::warning;
-      made.ageing = ageing::running_time;
+      made.ageing = v.carried.empty() ? ageing::running_time : ageing::none; // the next turns of the disks end that
     }
   }
   return found;

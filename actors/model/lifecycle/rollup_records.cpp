@@ -225,8 +225,8 @@ struct rolling {
       return false;
     for (const auto& at : places.parts) {
       WEIR_TRY(const auto deals, state.keys<records::piece_deals>(at.piece));
-      WEIR_TRY(const bool has_source, !deals.empty() || c.local ? true : vaults::is_intact_in_vault(state, at.piece));
-      if (!deals.empty() || !has_source)
+      WEIR_TRY(const bool has_source, deals.empty() ? vaults::is_intact_in_vault(state, at.piece) : false);
+      if (!has_source)
         return false;
     }
     return true;

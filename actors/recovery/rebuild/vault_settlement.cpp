@@ -31,6 +31,8 @@ public:
     record.place = found.place;
     record.is_attached = true;
     record.seen = c_.chain.time;
+    if (!found.chain.empty())
+      record.written = unix_ms{found.chain.back().file.time};
     c_.writer.batch().put(record);
     read_.emplace(record.name, &found);
     for (const auto& text : found.damage)
@@ -48,16 +50,18 @@ public:
 
   /// The other vaults may have changed since the catalog. The node lists each again when it is attached.
   status finish() {
-    WEIR_CHECK(c_.writer.erase_each<stored_piece>(
-        [this](const records::reader& state, const stored_piece& file) -> result<bool> {
-          const auto found = read_.find(file.vault);
-          if (found == read_.end() || found->second->pieces.contains(file.piece))
-            return found == read_.end();
-          WEIR_TRY(const auto p, state.find<piece>(file.piece));
-          if (p && p->value.state != piece_state::retired)
-            damaged_.add(file.piece.text() + " (missing in " + found->second->place + ")");
-          return true;
-        }));
+    WEIR_CHECK(c_.writer.erase_each<stored_piece>([this](const records::reader& state,
+                                                         const stored_piece& file) -> result<bool> {
+      const auto found = read_.find(file.vault);
+      if (found == read_.end() || found->second->pieces.contains(file.piece))
+        return found == read_.end();
+      WEIR_TRY(const auto p, state.find<piece>(file.piece));
+      const auto& chain = found->second->chain;
+      const bool is_later = p && !chain.empty() && p->value.created.value > chain.back().file.time; // than an old copy
+      if (p && p->value.state != piece_state::retired && !is_later)
+        damaged_.add(file.piece.text() + " (missing in " + found->second->place + ")");
+      return true;
+    }));
     for (auto& [id, remote] : c_.pieces.all())
       remote.is_damaged = remote.is_only_in_vaults() && !intact_.contains(id);
     damaged_.report_to(c_.found, "damaged-piece", "The files of these pieces are damaged or gone",

@@ -774,7 +774,7 @@ public:
   template <class Fill = no_parameters>
   auto cluster_resume_preview(Fill fill = {}) { return call(api().getCluster().resumePreviewRequest(), fill); }
 
-  /// Allow deals and payments again after a recovery or an import.
+  /// Let the node pay and write to its vaults again after a recovery or an import.
   template <class Fill = no_parameters>
   auto cluster_resume(Fill fill = {}) { return call(api().getCluster().resumeRequest(), fill); }
 

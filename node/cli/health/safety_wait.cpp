@@ -3,6 +3,7 @@
 #include "node/cli/collections/run_headline.hpp"
 #include "node/cli/collections/snapshot_commands.hpp"
 #include "node/cli/patience.hpp"
+#include "node/cli/recovery/vault_commands.hpp"
 #include "node/cli/store/wait.hpp"
 #include "node/cli/support/api_command.hpp"
 #include "node/cli/support/await_event.hpp"
@@ -50,6 +51,17 @@ bool has_full_bucket(context& c) {
   return std::ranges::any_of(buckets["items"].items, [](const json::value& b) {
     return b["ready"].text == "size" && b["problem"]["code"].text == "none";
   });
+}
+
+/// Empty if some vault can take data.
+std::string trouble_of_vaults(context& c) {
+  std::vector<std::string> troubles;
+  for (const auto& vault : read_vaults(c).items) {
+    if (vault["problem"]["message"].text.empty())
+      return {};
+    troubles.push_back(fill("Vault {name}: {problem.message}", vault));
+  }
+  return join_with(troubles, " ");
 }
 
 class waiter {
@@ -103,12 +115,19 @@ private:
         summary["provisional"].boolean() || summary["problem"]["code"].text == to_string(errc::out_of_sync);
     if (!awaits_head && (verdict == "lost" || verdict == "unprotected"))
       return std::optional{verdict};
+    if (verdict == "in-progress" && node["network"].text == "none" && !node["needsVault"].boolean()
+        && node["chain"]["problem"]["code"].text == to_string(errc::no_network)) {
+      c_.note("The node has neither a vault nor a network, so nothing can become safe. `weir vault add` adds a vault.");
+      return std::optional<std::string>{"unprotected"};
+    }
     const bool has_safe_files = (verdict == "safe" || is_moment_safe()) && !awaits_head;
     WEIR_TRY(const bool is_waiting, has_safe_files ? awaits_run() : result<bool>{true});
     if (!is_waiting)
       return std::optional<std::string>{"safe"};
     flush();
-    const auto& problem = summary["problem"]["message"].text;
+    auto problem = summary["problem"]["message"].text;
+    if (problem.empty() && node["needsVault"].boolean())
+      problem = trouble_of_vaults(c_);
     show(has_safe_files ? "The files are safe. Waiting until the run's names and deletions are too."
                         : "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem));
     WEIR_CHECK(await_change(c_, name, from, awaits_head || !has_flushed_ ? eventless_wait : max_event_wait));
@@ -140,7 +159,7 @@ private:
     has_flushed_ = closed.ok();
     if (!std::exchange(has_explained_, true))
       c_.note(
-          std::string{"Waiting until it is safe. `weir explain` shows what for"}
+          "Waiting until it is safe. `weir explain " + text_ + "` shows what for"
           + (closed.value_or(true) || target_.kind == "dataset" || read_run_safety(c_, target_)["expected"].boolean()
                  ? "."
                  : ", and `weir bucket close global` packs it now."));

@@ -128,7 +128,9 @@ void print_recovery(context& c, const recovery::report& found) {
   if (found.listed.contents > 0)
     c.line("          " + std::to_string(found.listed.contents) + " of them from name lists, as of "
            + report_time(found.listed.newest.time));
-  c.line("deals     " + std::to_string(found.deals) + " for " + counted(found.pieces, "piece"));
+  c.line(found.network.empty() && found.deals == 0
+             ? "pieces    " + std::to_string(found.pieces)
+             : "deals     " + std::to_string(found.deals) + " for " + counted(found.pieces, "piece"));
   if (found.kept_until != no_epoch)
     c.line("kept      until " + report_time(found.kept_until_time) + " without further payments");
   for (const auto& limit : found.limits)

@@ -141,6 +141,14 @@ result<int> sync(context& c) {
   return !has_problem() && vault["upToDate"].boolean() ? 0 : 1;
 }
 
+result<int> remove(context& c, const api_request& request) {
+  WEIR_TRY(const auto node, c.node().get("/node"));
+  WEIR_TRY(const int status, as_line("The node no longer uses the vault. Its files stay.")(c, request));
+  if (node["needsVault"].boolean() && read_vaults(c).items.empty())
+    c.note("warning: that was the last vault, so the data is now only on this machine.");
+  return status;
+}
+
 std::string prune_text(const json::value& found) {
   const auto repacked = count_of(found, "repackedPieces");
   return counted(count_of(found, "files"), "file") + fill(" of {size:size}", found)
@@ -225,8 +233,7 @@ std::vector<command> vault_commands() {
        "Read all files of a vault, or of each, and write the damaged ones again. Exits with 1 if damage stays, or a "
        "vault is absent.",
        "main", vault_command::check},
-      api_command("vault rm NAME", "vaults.remove", "spare",
-                  as_line("The node no longer uses the vault. Its files stay.")),
+      api_command("vault rm NAME", "vaults.remove", "spare", vault_command::remove),
   };
 }
 

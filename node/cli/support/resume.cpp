@@ -32,6 +32,9 @@ result<int> resume_node(context& c, const api_request& request) {
     print_due_removal(c, item);
   if (preview && due["items"].items.empty())
     c.line("no rule has anything to remove now");
+  for (const auto& job : c.node().get("/queue/jobs").value_or({})["items"].items)
+    if (job["paused"].boolean() && job["noWatch"].boolean())
+      c.note(fill("The backup {target} is paused. `weir backup DIR {target}` continues it.", job));
   if (!is_dry_run && c.given().has("abandon-providers"))
     c.note(
         "The providers' copies are no longer checked or renewed, and their rent runs on until the deposit is used up.");

@@ -119,8 +119,9 @@ operations table() {
       define<collections::due_removals_request>(
           "cluster.resumePreview", "GET /cluster/resume", allow::admin,
           "Show what the rules of the collections remove once the node is resumed."),
-      define<cluster::resume_payments_request>("cluster.resume", "POST /cluster/resume", allow::admin,
-                                               "Allow deals and payments again after a recovery or an import."),
+      define<cluster::resume_payments_request>(
+          "cluster.resume", "POST /cluster/resume", allow::admin,
+          "Let the node pay and write to its vaults again after a recovery or an import."),
   };
 }
 

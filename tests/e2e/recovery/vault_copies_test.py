@@ -158,6 +158,16 @@ def a_newer_vault_is_taken_over_on_request(folder: pathlib.Path) -> None:
             same(new.run("vault", "sync", "main", "--wait", "--take-over")["state"], "ready")
 
 
+def an_old_copy_of_a_vault_is_not_called_damaged(folder: pathlib.Path) -> None:
+    with safe_home(folder) as (home, vault):
+        home.sync()
+        old = shutil.copytree(vault, vault.with_name("old"))
+        back_up_safely(home, folder / "source", {"later": b"later"})
+        home.run("vault", "add", "spare", spare := vault.with_name("spare"))
+        home.sync("spare")
+        same(worries(home.run("recover", "--dry-run", "--vault", old, "--vault", spare, typed=home.words)), [])
+
+
 def a_source_and_a_file_that_are_larger_than_the_disk_survive_a_recovery(folder: pathlib.Path) -> None:
     """The home rehearsal without a network."""
     source = folder / "source"
@@ -172,6 +182,7 @@ def a_source_and_a_file_that_are_larger_than_the_disk_survive_a_recovery(folder:
         before = size_of(vault)
         with recovered(folder, home.words, "--vault", vault) as (new, report):
             same(worries(report), [])
+            new.await_run(2)
             new.run("get", f"{NAME}@whole", "-o", restored := folder / "restored")
             check(tree_of(restored) == tree_of(source), "the restored files differ")
             new.run("resume")
@@ -204,4 +215,5 @@ if __name__ == "__main__":
     run_tests([a_backup_is_safe_and_nothing_speaks_of_providers, an_offload_needs_intact_files_and_an_upload_two_vaults,
                damage_lowers_the_run_and_the_next_one_heals_it, an_emptied_vault_is_not_absent, pruning_frees_a_forgotten_file_at_once,
                two_disks_take_turns_with_offloaded_data, a_newer_vault_is_taken_over_on_request,
+               an_old_copy_of_a_vault_is_not_called_damaged,
                a_source_and_a_file_that_are_larger_than_the_disk_survive_a_recovery, the_rent_ends_and_the_vault_keeps_the_history])

@@ -220,6 +220,7 @@ def plain_pieces_need_permission(folder: pathlib.Path) -> None:
         home.start()
         write_night(source, 1)
         home.back_up(source)
+        home.refuses("neither a vault nor a network", "status", NAME, "--wait")
         check("--allow-plain" in home.call("vault", "add", "closed", folder / "closed").stderr, "no warning")
         found = home.sync("closed")
         same((found["pieces"], found["leftOut"], found["runs"]), (0, 1, []))
@@ -232,10 +233,11 @@ def plain_pieces_need_permission(folder: pathlib.Path) -> None:
 def a_backup_leaves_a_vault_out_and_rescue_reads_it(folder: pathlib.Path) -> None:
     if not shutil.which("age"):
         raise Skipped("age is not installed")
-    (source := folder / "source").mkdir()
+    write_tree(source := folder / "source", {"vault/@eaDir/index": b"", "vault/Thumbs.db": b""})
     with backed_up(folder, vault := source / "vault") as home:
         next_night(home, folder, 2)
         check("is a vault and is left out" in home.call("status", NAME).stdout, "no note")
+    write_tree(vault / "pieces", dict.fromkeys((".DS_Store", "._piece", "@eaDir/piece@SynoEAStream", "Thumbs.db"), bytes(4096)))
     done = subprocess.run([sys.executable, "-I", "rescue.py", "pieces", folder / "out"], input=home.words, text=True, capture_output=True,
                           cwd=vault, timeout=DEADLINE, check=False)
     check(done.returncode == 0, f"{done}")

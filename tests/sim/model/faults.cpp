@@ -28,6 +28,8 @@ json::value switch_settings(const std::vector<std::string>& names, bool is_fault
 
 void faults::strike() {
   site_.copies.audit();
+  if (site_.setup.has_vaults && (!site_.setup.has_network || dice_.one_in(2)))
+    return strike_vaults();
   if (dice_.one_in(5))
     return lose_copy_before_release();
   const auto content = choose_content();
@@ -312,7 +314,7 @@ void faults::lose_node() {
   const bool has_promise = site_.setup.has_backup()
                                ? site_.named_run != 0
                                : std::ranges::contains(site_.archives, true, &archive::was_called_safe);
-  if (!site_.setup.is_warm() || !has_promise || site_.troubles.is_blocked()
+  if (!site_.setup.is_warm() || !has_promise || site_.troubles.is_blocked() || site_.troubles.has_vault_fault
       || site_.copies.has_piece_without_provider())
     return;
   trace(trace_level::story, "FAULT: the machine is lost");

@@ -44,6 +44,11 @@ private:
   void leave(const std::string& content);
   void destroy_copies(const std::string& content);
   void lose_copy_before_release();
+  // vault_faults.cpp
+  void strike_vaults();
+  bool begin_at_vaults(const std::string& name, duration length, std::function<void()> heal);
+  void damage_vault_files();
+
   void disturb_endpoint();
   void end_money();
   void fill_disk();

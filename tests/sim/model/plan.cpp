@@ -12,11 +12,24 @@ plan plan::of(std::uint64_t seed, int days, dice& choices) {
   return made;
 }
 
+plan plan::with_vaults(std::uint64_t seed, int days, dice& choices) {
+  auto made = of(seed, days, choices);
+  made.site = site_kind::home;
+  made.offloads_by_itself = made.has_small_disk;
+  made.has_vaults = true;
+  made.has_network = seed % 3 == 0;
+  made.do_disks_take_turns = choices.one_in(2);
+  return made;
+}
+
 std::string plan::text() const {
   return std::string{has_backup() ? "home"
                      : is_warm()  ? "warm archive"
                                   : "market archive"}
-         + (has_small_disk ? ", small disk, " : ", large disk, ")
+         + (!has_vaults   ? ""
+            : has_network ? " with vaults"
+                          : " with only vaults")
+         + (do_disks_take_turns ? " that take turns" : "") + (has_small_disk ? ", small disk, " : ", large disk, ")
          + (fault_interval == 0 ? "no faults" : "a fault in " + std::to_string(fault_interval) + " days");
 }
 

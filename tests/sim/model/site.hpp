@@ -41,6 +41,7 @@ public:
   std::set<std::string> unpaid_owners; ///< whose funds or budget have ended at some time
   int open_faults = 0;                 ///< including those that never heal
   bool has_had_wrong_clock = false;
+  bool has_vault_fault = false; ///< now; there is one at a time
 
 private:
   duration last_fault_ = -never;
@@ -55,7 +56,8 @@ struct site {
   std::filesystem::path folder;
   filecoin_network network;
   computer node;
-  true_copies copies{node, network};
+  vault_disks disks{folder / "usb", node.hardware};
+  true_copies copies{node, network, setup.has_network ? nullptr : &disks};
   trouble_history troubles;
 
   std::string seed_words;

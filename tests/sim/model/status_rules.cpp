@@ -94,7 +94,27 @@ void status_rules::check_progress_of_runs(std::int64_t safe_run) {
                                   + site_.node.get("collections/" + backup_name)["runs"].dump());
 }
 
+/// The user has just attached both disks.
+void status_rules::check_vaults() {
+  if (site_.troubles.is_blocked() || site_.troubles.has_vault_fault || !is_everything_readable())
+    return;
+  for (const auto& name : vault_names)
+    if (const auto synced = site_.node.run({"vault", "sync", name, "--wait"}); synced.status != 0 && has_settled())
+      fail_run("an attached vault gets up to date", synced.output);
+  site_.copies.audit();
+  for (const auto& vault : site_.node.get("vaults")["items"].items) {
+    const auto files = site_.disks.piece_files(vault["name"].text);
+    for (const auto& id : vault["upToDate"].boolean() ? site_.copies.packed_contents() : std::vector<std::string>{})
+      if (const auto pieces = site_.copies.pieces_of(id);
+          std::ranges::none_of(pieces, [&files](const auto& piece) { return files.contains(piece); })
+          && site_.node.get("contents/" + id)["state"].text != "removed")
+        fail_run("what is said of a vault is true", "It lacks " + pieces.front() + ": " + vault.dump());
+  }
+}
+
 void status_rules::check_contents() {
+  if (site_.setup.has_vaults)
+    check_vaults();
   check_conditions();
   const auto revision = [this] { return site_.node.get("summary")["revision"].text; };
   const auto before = revision();
@@ -127,7 +147,7 @@ void status_rules::check_content(const json::value& content) {
   const auto truth = site_.copies.truth_of(id);
   const auto first_seen = first_seen_.try_emplace(id, now()).first->second;
   const auto& troubles = site_.troubles;
-  const bool has_all_copies = truth.sound_remote >= number_in(content["copies"]);
+  const bool has_all_copies = truth.sound_remote >= (site_.setup.has_network ? number_in(content["copies"]) : 1);
   const auto fail = [&](const char* rule, const std::string& what) {
     fail_run(rule, what + " It has " + site_.copies.describe(id) + ". " + content.dump());
   };

@@ -17,6 +17,7 @@ public:
 
 private:
   void check_conditions();
+  void check_vaults();
   bool check_backup();
   void check_progress_of_runs(std::int64_t safe_run);
   void check_content(const json::value& content);

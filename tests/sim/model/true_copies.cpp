@@ -87,6 +87,10 @@ bool true_copies::follow_journal() {
 void true_copies::find_holders() {
   for (auto& copy : network_.copies())
     now_.holders[std::move(copy.piece)][copy.provider] = copy.is_ending;
+  if (disks_ != nullptr)
+    for (const auto& name : vault_names)
+      for (const auto& [piece, file] : disks_->piece_files(name))
+        now_.holders[piece][name] = false;
   for (const auto& entry : fs::directory_iterator{node_.data_folder() / "pieces"})
     if (const auto& file = entry.path(); file.extension() == piece_suffix || file.extension() == encrypted_piece_suffix)
       now_.holders[file.stem()][local_disk] = false;
@@ -145,14 +149,15 @@ void true_copies::check_content(const std::string& id, const layout& before, dur
   });
   const int confirmable = count_copies(now_, id, is_confirmable);
   const bool has_lapsed = confirmable == 0 && count_copies(before, id, is_sound) > 0;
-  if (confirmable >= std::min(before_release, enough_copies) && !has_lapsed)
+  const int enough = disks_ != nullptr ? 1 : enough_copies;
+  if (confirmable >= std::min(before_release, enough) && !has_lapsed)
     return;
   const auto wanted = must_read(the_process().records.lock()->snapshot()->find<content>(content_id{id}));
   if (!wanted || wanted->value.state == content_state::removed)
     return;
   const auto story = "The content " + id + " (" + wanted->value.name + ") wants " + std::to_string(wanted->value.copies)
                      + " copies. It had " + describe(before, id) + ", and now has " + describe(now_, id) + ".";
-  if (confirmable < std::min({before_release, enough_copies, static_cast<int>(wanted->value.copies)}))
+  if (confirmable < std::min({before_release, enough, static_cast<int>(wanted->value.copies)}))
     fail_run(confirmable == 0 ? "no last readable copy is given up" : "a copy is given up only for confirmed ones",
              story);
   if (has_lapsed && !may_lapse(wanted->value.owner.value))
@@ -201,7 +206,7 @@ std::string true_copies::describe(const layout& where, const std::string& conten
 
 fs::path true_copies::file_of(const std::string& piece, const std::string& holder) const {
   if (holder != local_disk)
-    return network_.file_of(piece, holder);
+    return disks_ != nullptr ? disks_->piece_files(holder)[piece] : network_.file_of(piece, holder);
   auto file = node_.data_folder() / "pieces" / (piece + piece_suffix);
   return fs::exists(file) ? file : file.replace_extension(encrypted_piece_suffix);
 }

@@ -4,6 +4,7 @@
 #include "tests/sim/model/plan.hpp"
 #include "tests/sim/world/computer.hpp"
 #include "tests/sim/world/filecoin_network.hpp"
+#include "tests/sim/world/vault_disks.hpp"
 
 #include <map>
 #include <set>
@@ -23,7 +24,9 @@ struct content_truth {
 
 class true_copies {
 public:
-  true_copies(computer& node, filecoin_network& network) : node_{node}, network_{network} {}
+  /// With `disks`, their vaults are the holders, and one copy is enough.
+  true_copies(computer& node, filecoin_network& network, const vault_disks* disks)
+      : node_{node}, network_{network}, disks_{disks} {}
 
   /// Traces the node's new events, and checks every copy that has gone since the last call. A fault calls it first.
   void audit();
@@ -70,6 +73,7 @@ private:
 
   computer& node_;
   filecoin_network& network_;
+  const vault_disks* disks_;
   layout now_;
   std::map<std::string, placements> changed_places_;                     ///< as they were at the last audit
   std::map<std::string, duration> deal_ended_at_;                        ///< by piece

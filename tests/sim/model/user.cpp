@@ -49,7 +49,11 @@ void user::set_up() {
   if (site_.setup.has_small_disk)
     node.hardware.disk_size = reserve_file_size + (is_warm ? 22 : 11) * mib;
   command_line init{"init", "--yes", "--json"};
-  if (is_warm)
+  if (site_.setup.has_vaults)
+    init.append_range(command_line{"--vault", site_.disks.mount_point(vault_names[0])});
+  if (!site_.setup.has_network)
+    init.append_range(command_line{"--network", "none"});
+  else if (is_warm)
     init.append_range(
         command_line{"--network", "calibration", "--chain", site_.network.rpc_url(), "--budget", "60USDFC"});
   else
@@ -60,13 +64,17 @@ void user::set_up() {
   init.append_range(settings());
   const auto made = printed_object(node.must_run(init));
   site_.seed_words = made["words"].text;
-  site_.network.control("fund", json::object({{"address", made["address"]}, {"amount", "100FIL"}}));
-  if (is_warm)
+  if (site_.setup.has_network)
+    site_.network.control("fund", json::object({{"address", made["address"]}, {"amount", "100FIL"}}));
+  if (is_warm && site_.setup.has_network)
     site_.network.control("fund", json::object({{"address", made["address"]}, {"amount", "1000USDFC"}}));
   sleep_exactly(9 * hour);
   node.start_node();
+  if (site_.setup.has_vaults)
+    node.must_run({"vault", "add", vault_names[1], site_.disks.mount_point(vault_names[1])});
   if (is_warm) {
-    node.must_run({"wallet", "deposit", "200USDFC"});
+    if (site_.setup.has_network)
+      node.must_run({"wallet", "deposit", "200USDFC"});
     sleep_exactly(hour);
     if (site_.setup.has_backup())
       start_backup();
@@ -94,6 +102,8 @@ void user::spend_day(bool may_change_folder) {
     store_archive(operator_name);
   if (!site_.archives.empty() && dice_.one_in(has_backup ? 10 : site_.setup.is_warm() ? 4 : 30))
     tidy(dice_.pick(site_.archives));
+  if (site_.setup.has_vaults && dice_.one_in(20))
+    site_.node.run({"vault", "prune", dice_.pick(vault_names)});
   if (site_.setup.has_small_disk ? !site_.setup.offloads_by_itself : dice_.one_in(8))
     offload_safe_archives();
 }
@@ -163,15 +173,33 @@ void user::offload_safe_archives() {
   }
 }
 
+/// A vault that is up to date must be enough by itself.
+command_line user::choose_sources() {
+  command_line words;
+  if (site_.setup.has_network)
+    words = {"--chain", site_.network.rpc_url(), "--private-providers"};
+  if (!site_.setup.has_vaults)
+    return words;
+  site_.disks.attach_all();
+  const auto vaults = site_.node.get("vaults");
+  const auto& chosen = dice_.pick(vaults["items"].items);
+  for (const auto& name : vault_names)
+    if (name == chosen["name"].text || !chosen["upToDate"].boolean())
+      words.append_range(command_line{"--vault", site_.disks.mount_point(name)});
+  return words;
+}
+
 void user::recover() {
   auto& node = site_.node;
   site_.copies.audit();
+  const auto sources = choose_sources();
   node.kill_node();
   node.lose_disk();
   fs::remove_all(site_.source.top());
   sleep_exactly(dice_.between(1, 48) * hour);
   the_process().typed_words = site_.seed_words;
-  command_line words{"recover", "--chain", site_.network.rpc_url(), "--private-providers"};
+  command_line words{"recover"};
+  words.append_range(sources);
   words.append_range(settings());
   if (const auto outcome = node.run(words); outcome.status != 0)
     fail_run("the seed words bring everything back", outcome.errors + outcome.output);
@@ -186,6 +214,11 @@ void user::recover() {
         folder.empty() || !first_difference(folder, {{archive::file_name, each.file}}).empty())
       fail_run("the seed words bring everything back", each.name + " was called safe, and has not come back.");
   node.must_run({"resume"});
+  if (site_.setup.has_vaults) // one that the recovery has not read may be newer
+    for (const auto& name : vault_names) {
+      node.run({"vault", "sync", name, "--wait"});
+      node.run({"vault", "sync", name, "--wait", "--take-over"});
+    }
   if (site_.setup.has_backup())
     start_backup();
 }

@@ -20,6 +20,7 @@ public:
 
 private:
   command_line settings() const;
+  command_line choose_sources();
   void start_backup();
   void offload_safe_archives();
   /// Every fourth offload of a safe archive is forced, beginning with the first.

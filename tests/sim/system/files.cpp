@@ -40,8 +40,16 @@ long real_stat(int folder, const char* path, void* about, int flags) {
   return kernel_call(SYS_newfstatat, folder, argument(path), argument(about), flags);
 }
 
+bool is_on_vault_disk(std::string_view path) {
+  const auto& folder = current_machine().vault_folder;
+  return !folder.empty() && path.starts_with(folder);
+}
+
 template <class Stat>
 int simulated_stat(int folder, const char* path, Stat* about, int flags) {
+  const bool is_of_vault = seen_files != nullptr && is_on_vault_disk(path);
+  while (is_of_vault && current_machine().do_vaults_hang)
+    wait_on(&current_machine());
   if (real_stat(folder, path, about, flags) != 0)
     return -1;
   if (seen_files == nullptr)
@@ -55,6 +63,7 @@ int simulated_stat(int folder, const char* path, Stat* about, int flags) {
     about->st_mtim = seen.written;
   about->st_ctim = about->st_atim = about->st_mtim;
   about->st_ino = seen.number;
+  about->st_dev = is_of_vault ? 1 : about->st_dev;
   return 0;
 }
 
@@ -64,11 +73,12 @@ int simulated_statvfs(const char* path, Statvfs* about) {
     return -1;
   const auto& home = current_machine();
   const bool is_small = home.disk_size != 0 && std::string_view{path}.starts_with(home.disk_folder);
-  const auto size = is_small ? home.disk_size : large_disk;
+  const bool is_small_vault = home.vault_size != 0 && is_on_vault_disk(path);
+  const auto size = is_small ? home.disk_size : is_small_vault ? home.vault_size : large_disk;
   static constinit std::uint64_t measured = 0, measured_at = 0; // one message often asks many times
   if (is_small && std::exchange(measured_at, schedule_hash()) != schedule_hash())
     measured = used_bytes(home.disk_folder);
-  const auto used = is_small ? std::min(size, measured) : 0;
+  const auto used = std::min(size, is_small ? measured : is_small_vault ? used_bytes(home.vault_folder) : 0);
   *about = {};
   about->f_bsize = about->f_frsize = block_size;
   about->f_blocks = size / block_size;

@@ -20,6 +20,9 @@ struct machine {
   bool is_online = true;
   std::string disk_folder{};   ///< the files below it count against `disk_size`
   std::uint64_t disk_size = 0; ///< 0: there is always room
+  std::string vault_folder{};  ///< the files below it are on another file system
+  std::uint64_t vault_size = 0;
+  bool do_vaults_hang = false; ///< `stat` blocks there. Wake the machine when that ends.
 };
 
 /// When a waiting thread wants to run again.

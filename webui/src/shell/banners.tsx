@@ -80,7 +80,7 @@ function NoChain() {
     )
   return (
     <div class="banner wait" role="status">
-      <b>No chain is configured, so no deals will be made.</b> Data stays on this node and in its vaults until you restart it with a chain.
+      <b>No chain is configured, so no deals will be made.</b> Data stays on this node until you add a vault, or restart it with a chain.
       {config && <Command line={weir('node', [], { data: String(config.data || 'DIR'), chain: 'URL' })} />}
     </div>
   )
@@ -88,6 +88,7 @@ function NoChain() {
 
 function Chain() {
   const info = node.value
+  if (info?.needsVault) return null
   if (info && !hasChain.value) return <NoChain />
   if (!info || !info.chain || info.chain.connected) return null
   const problem = info.chain.problem

@@ -1,6 +1,7 @@
 // The pages of the menu, and the roles that can use each.
 import { computed } from '@preact/signals'
 import { locked } from '../api/http'
+import { node } from '../live/node'
 import { session } from '../live/session'
 
 type Role = 'operator' | 'user' | 'tenant'
@@ -29,9 +30,13 @@ const usable = computed(() => all.filter((place) => role.value && place.roles.in
 /** A plain user reaches the other pages by link. */
 const userMenu = ['/', '/files', '/access']
 
+/** A node that keeps its data in vaults alone has nothing to show there. */
+const ofProviders = ['/deals', '/providers']
+
 /** The menu. Empty until the caller is known. */
 export const places = computed(() =>
-  role.value === 'user' ? all.filter(({ path }) => userMenu.includes(path)).map((place) => ({ ...place, group: '' })) : usable.value,
+  role.value === 'user' ? all.filter(({ path }) => userMenu.includes(path)).map((place) => ({ ...place, group: '' }))
+    : usable.value.filter(({ path }) => !node.value?.needsVault || !ofProviders.includes(path)),
 )
 
 /** These are not in every menu, but a link to them works for everyone. */

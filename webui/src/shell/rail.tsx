@@ -62,7 +62,7 @@ function Live() {
           {' '}r{count(at.value ?? revision.value)}
         </span>
       )}
-      {info && info.epoch > 0 && (
+      {info && info.epoch > 0 && !info.needsVault && (
         <span class="quiet epoch" title={`Finalized epoch: ${info.finalizedEpoch}`}>
           Epoch {count(info.epoch)}
         </span>

@@ -40,6 +40,7 @@ def largest_piece(vault: pathlib.Path) -> pathlib.Path:
 def other_disk() -> Iterator[pathlib.Path]:
     """A folder on another file system than the test's own."""
     with tempfile.TemporaryDirectory(prefix="weir-e2e-", dir="/var/tmp" if tempfile.gettempdir().startswith("/dev/shm") else "/dev/shm") as made:
+        pathlib.Path(made).chmod(0o777)  # a terminal has another user
         yield pathlib.Path(made)
 
 

@@ -2,7 +2,7 @@
 import { at } from '../../api/http'
 import { Safety } from '../../drawings/safety'
 import { status } from '../../live/feed'
-import { tenant } from '../../live/node'
+import { node, tenant } from '../../live/node'
 import { session } from '../../live/session'
 import { nextStep } from '../../live/status'
 import { summary, summaryError } from '../../live/summary'
@@ -34,8 +34,8 @@ function Introduction() {
   if (tenant.value) return <FirstStaged />
   return (
     <Empty title="Drop files or folders anywhere on this page." command="weir sync DIR NAME">
-      A folder becomes a collection, and files go into the collection <b>{defaultCollection}</b>. They are safe when all their copies are active
-      with different storage providers.
+      A folder becomes a collection, and files go into the collection <b>{defaultCollection}</b>. They are safe when
+      {node.value?.needsVault ? ' a vault has them.' : ' all their copies are active with different storage providers.'}
     </Empty>
   )
 }

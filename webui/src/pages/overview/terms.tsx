@@ -39,19 +39,20 @@ function KeptUntil({ s }: { s: Summary }) {
 
 function encryptionText(): string {
   if (!nodeStatus.value) return statusError.value ? 'Unknown' : '…'
-  return nodeStatus.value.encrypted ? 'On for new data' : 'Off: providers can read new data'
+  return nodeStatus.value.encrypted ? 'On for new data' : nodeStatus.value.needsVault ? 'Off' : 'Off: providers can read new data'
 }
 
 const optional = (name: string, value: ComponentChildren): [string, ComponentChildren][] => (value ? [[name, value]] : [])
 
 export function Terms({ s }: { s: Summary }) {
-  const { topUp, quota } = nodeStatus.value ?? {}
+  const { topUp, quota, needsVault } = nodeStatus.value ?? {}
+  const title = needsVault ? 'Encryption' : 'Term, cost and encryption'
   return (
-    <section aria-label="Term, cost and encryption">
-      <h2>Term, cost and encryption</h2>
+    <section aria-label={title}>
+      <h2>{title}</h2>
       <Facts rows={[
-        ['Kept until', <KeptUntil s={s} />],
-        session.value?.admin ? ['Monthly bill', <Bill />] : ['Your share', <Share />],
+        ...optional('Kept until', !needsVault && <KeptUntil s={s} />),
+        ...(session.value?.admin ? optional('Monthly bill', !needsVault && <Bill />) : optional('Your share', !needsVault && <Share />)),
         ...optional('Top up by', topUp?.date && <a class={topUp.urgent ? 'wait' : ''} href={link('activity')}>{topUp.date}</a>),
         ...optional('Quota', quota && `${bytes(quota.used)} of ${bytes(quota.limit)} used`),
         ['Encryption', encryptionText()],
