@@ -10,6 +10,7 @@
 #include "actors/model/deals/replication_round.hpp"
 #include "actors/model/deals/transfer_size.hpp"
 #include "actors/model/gate/early_release.hpp"
+#include "actors/model/gate/offload_copies.hpp"
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/model/gate/reused_parts.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"

@@ -1,12 +1,12 @@
 #include "actors/vaults/piece_survey.hpp"
 
+#include "actors/model/catalog/vault_state.hpp"
 #include "actors/model/contents/content_entries.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/placed_sets.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/transfer_size.hpp"
 #include "actors/model/grade/copy_grade.hpp"
-#include "actors/model/vaults/vault_state.hpp"
 
 #include <algorithm>
 

@@ -1,8 +1,8 @@
 #include "actors/vaults/vault_filler.hpp"
 
+#include "actors/model/catalog/vault_state.hpp"
 #include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/transfers/requests.hpp"
-#include "actors/model/vaults/vault_state.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
 
 #include <algorithm>

@@ -1,6 +1,6 @@
 #include "actors/vaults/vault_requests.hpp"
 
-#include "actors/model/vaults/vault_state.hpp"
+#include "actors/model/catalog/vault_state.hpp"
 #include "storage/records/sync_run_table.hpp"
 
 namespace weir::vaults {

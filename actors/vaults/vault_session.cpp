@@ -1,10 +1,10 @@
 #include "actors/vaults/vault_session.hpp"
 
+#include "actors/model/catalog/vault_state.hpp"
 #include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/pieces/piece_needs.hpp"
 #include "actors/model/vaults/vault_access.hpp"
-#include "actors/model/vaults/vault_state.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
 #include "actors/recovery/catalog/user_changes.hpp"

@@ -72,6 +72,7 @@ constexpr std::array catalogue{
     error_info{rate_limited, "rate-limited", 429, 1, busy, false, "Too many attempts have failed. Try again later."},
     error_info{no_quorum, "no-quorum", 503, 1, disconnected, true,
                "This member cannot reach a majority of the cluster, so it accepts no writes."},
+    error_info{no_vault, "no-vault", 409, 1, failed, false, "No vault on another disk takes the data."},
 };
 static_assert(catalogue.size() == static_cast<std::size_t>(errc_count), "a code without an entry");
 

@@ -61,6 +61,7 @@ enum class errc : std::uint8_t {
   over_budget,        ///< the deals would exceed the node's budget
   rate_limited,       ///< too many attempts; `limit` has the seconds to wait
   no_quorum,          ///< this member cannot reach a majority of its cluster
+  no_vault,           ///< without a network, no vault on another disk takes the data
   errc_count          ///< not a code
 };
 

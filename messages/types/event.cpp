@@ -187,7 +187,7 @@ constexpr std::array kinds{
     event_info{grant_revoked, "grant.revoked", "A user's access to a collection has ended."},
     event_info{vault_changed, "vault.changed", "A vault was added, or its state has changed."},
     event_info{vault_removed, "vault.removed", "The node no longer uses a vault. Its files stay."},
-    event_info{vault_piece, "vault.piece", "A vault has gained or lost a piece that has no intact file on the node."},
+    event_info{vault_piece, "vault.piece", "A vault has gained or lost a piece that the node relies on it for."},
 };
 
 } // namespace listed

@@ -28,10 +28,11 @@ struct sync_outcome {
   std::uint64_t busy = 0;               ///< files that were rewritten while it read them, and are stored as read
   /// It walked its whole source and tried every file, whatever it left out and named. False in records of version 2.
   bool reached_end = false;
+  bool lacked_room = false; ///< a folder job has left a file out because the node's disk was full
 };
 
 struct sync_run {
-  static constexpr std::uint32_t version = 3;
+  static constexpr std::uint32_t version = 4;
   collection_id collection;
   std::uint64_t number = 0; ///< counts from 1 in each collection
   std::string key;          ///< identifies the request that began it
@@ -85,6 +86,7 @@ struct sync_run {
     v("lastSequence", s.last_sequence, 3);
     v("sameAs", s.same_as, 3);
     v("isAltered", s.is_altered, 3);
+    v("lackedRoom", s.outcome.lacked_room, 4);
   }
 };
 

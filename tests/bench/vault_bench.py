@@ -6,7 +6,8 @@ fill: the wall time from `weir vault add` until `weir vault sync --wait` ends, w
 restore: the wall time of `weir recover --vault`, the node's start and `weir get`, against `restic restore`.
 night: the bytes of the files that a night with five edited files adds to the vault or replaces, against the same for restic's repository.
 recovered: the bytes that the first backup after a recovery and a restore adds, as a share of the vault.
-pruned: the vault's size after all those nights and `weir vault prune`, against restic's after `forget --prune`. Both keep only the last night.
+pruned: the vault's size after all those nights and `weir vault prune`, against restic's after `forget --prune`.
+Both keep only the last night.
 The times are the medians of the runs, with a warm page cache. Exit status 1: a floor was missed.
 """
 import argparse

@@ -67,6 +67,8 @@ void drop_new_fields([[maybe_unused]] R& record) {
     record.is_failing = false;
   } else if constexpr (std::same_as<R, archive_settings>) { // without these, a vault makes nothing safe
     record.needs_vault = false;
+  } else if constexpr (std::same_as<R, sync_run>) {
+    record.outcome.lacked_room = false;
   } else if constexpr (std::same_as<R, vaults::stored_piece>) {
     record.is_named = false;
   } else if constexpr (std::same_as<R, vaults::vault>) {

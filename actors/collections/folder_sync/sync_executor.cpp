@@ -240,6 +240,8 @@ run_report sync_executor::report(const status& done, bool has_source) const {
   outcome.notes = notes_.to_record();
   outcome.busy = notes_.count(remark::busy);
   outcome.reached_end = done && has_source;
+  outcome.lacked_room = std::ranges::any_of(
+      failures, [](const error& e) { return e.code == errc::disk_full || is_continued(e.message); });
   return {std::move(outcome),   done ? plan_.mount_points : std::nullopt,
           options_.is_backup,   plan_.mounted_folders,
           plan_.excluded_files, options_.force};

@@ -171,7 +171,6 @@ condition waiting_condition(attention_item cause) {
   auto made = condition_of_cause(is_blocked ? condition_code::data_blocked : condition_code::data_waiting,
                                  std::move(cause), std::string{to_string(code)});
   if (is_unprotected_cause(made.problem)) {
-    made.id = std::string{made.code} + ":no-vault";
     made.remedy = "Add a vault that takes the data, on another disk: `weir vault add NAME DIR`.";
   } else if (is_blocked) {
     made.ageing = ageing::calendar;

@@ -1,8 +1,8 @@
 #include "actors/health/conditions/vault_conditions.hpp"
 
+#include "actors/model/catalog/vault_state.hpp"
 #include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/vaults/vault_records.hpp"
-#include "actors/model/vaults/vault_state.hpp"
 
 namespace weir::health {
 

@@ -1,6 +1,5 @@
 #include "actors/health/summary/tally.hpp"
 
-#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/warm/tables.hpp"
@@ -40,7 +39,9 @@ std::string advice(const content& c) {
   case errc::corrupt:
     return "restore";
   case errc::no_network:
-    return is_unprotected_cause(c.problem) ? "weir vault add" : "start the node with --devnet or --chain";
+    return "start the node with --devnet or --chain";
+  case errc::no_vault:
+    return "weir vault add";
   default:
     return repair::has_failed_without_bytes(c) ? "add it again" : "explain";
   }

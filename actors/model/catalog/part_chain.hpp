@@ -4,8 +4,8 @@
 #include "actors/model/catalog/catalog_check.hpp"
 #include "actors/model/catalog/catalog_state.hpp"
 #include "actors/model/catalog/part_format.hpp"
+#include "actors/model/catalog/vault_state.hpp"
 #include "actors/model/encryption/archive_context.hpp"
-#include "actors/model/vaults/vault_state.hpp"
 
 namespace weir::recovery {
 

@@ -14,7 +14,4 @@ inline bool is_disk_wait(const error& e) {
   return e.code == errc::overloaded && e.value == disk_wait_value;
 }
 
-/// Begins the message of a refusal for which no room is coming. The record of a run keeps only that message.
-inline constexpr std::string_view disk_too_full = "The node's disk is too full: ";
-
 } // namespace weir

@@ -1,7 +1,6 @@
 #include "actors/model/contents/rollup_rules.hpp"
 
 #include "actors/model/contents/wanted_contents.hpp"
-#include "actors/model/deals/piece_copies.hpp"
 
 #include <algorithm>
 #include <array>

@@ -16,16 +16,9 @@ result<bool> needs_vault(const records::reader& state);
 /// once the vault's catalog names it, and written off while it is damaged.
 result<std::vector<deal>> copies_of_piece(const records::reader& state, const cid& piece_id);
 
-/// How many of these copies data needs whose terms want that many.
-std::uint32_t needed_copies(std::span<const deal> copies, std::uint32_t wanted);
-
-/// How many confirmed copies must stay when the node deletes its own. `members` are the contents that `c` stands for.
-/// One vault is enough only for the files of backups, which have their sources.
-result<std::uint32_t> copies_before_offload(const records::reader& state, const content& c,
-                                            std::span<const content_id> members);
-
-/// Why no vault makes a content safe, although the node has no other holders. `in` is one of its pieces.
-result<problem> find_unprotected_cause(const records::reader& state, const piece& in, bool is_on_same_disk);
-bool is_unprotected_cause(const problem& p);
+/// Whether a content has this problem because no vault can make it safe, and the node has no other holders.
+inline bool is_unprotected_cause(const problem& p) {
+  return p.code == errc::no_vault;
+}
 
 } // namespace weir

@@ -8,6 +8,7 @@
 #include "actors/model/gate/early_release.hpp"
 #include "actors/model/gate/exposed_pieces.hpp"
 #include "actors/model/gate/failing_twins.hpp"
+#include "actors/model/gate/offload_copies.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "actors/model/gate/sparse_pieces.hpp"
 #include "actors/model/gate/unread_twins.hpp"

@@ -1,11 +1,11 @@
 // The gate's rules for the files in vaults, for vaults themselves, and for the copies that a vault takes over.
 #include "actors/model/catalog/part_chain.hpp"
+#include "actors/model/catalog/vault_state.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/gate/confirmed_copies.hpp"
 #include "actors/model/gate/known_damage.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/gate/release_gate.hpp"
-#include "actors/model/vaults/vault_state.hpp"
 
 #include <algorithm>
 

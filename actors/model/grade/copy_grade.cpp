@@ -1,9 +1,9 @@
 #include "actors/model/grade/copy_grade.hpp"
 
 #include "actors/model/grade/proof_age.hpp"
-#include "actors/model/vaults/vault_sources.hpp"
 #include "storage/records/copy_evidence.hpp"
 
+#include <algorithm>
 #include <set>
 
 namespace weir {
@@ -30,7 +30,11 @@ copy_stage stage_of(deal_state state) {
 } // namespace
 
 bool is_vault_copy(const deal& d) {
-  return vaults::is_vault_address(d.provider);
+  return d.uuid.value.starts_with(vault_copy_prefix);
+}
+
+std::uint32_t needed_copies(std::span<const deal> copies, std::uint32_t wanted) {
+  return !copies.empty() && is_vault_copy(copies.front()) ? std::min(wanted, 1U) : wanted;
 }
 
 copy_grade grade(const deal& d, epoch now) {

@@ -60,6 +60,10 @@ struct copy_grade {
 
 /// Whether this is no record, but a vault's file in the form of a deal: see piece_copies.hpp.
 bool is_vault_copy(const deal& d);
+inline constexpr std::string_view vault_copy_prefix = "vault/"; ///< of its UUID
+
+/// How many of these copies data needs whose terms want that many.
+std::uint32_t needed_copies(std::span<const deal> copies, std::uint32_t wanted);
 
 /// Without `now`, no doubt comes from age alone: `old_check`, `unread` and `expired`.
 copy_grade grade(const deal& d, epoch now = no_epoch);

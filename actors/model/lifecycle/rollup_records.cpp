@@ -26,7 +26,7 @@ namespace {
 /// Whether a piece's problem is a failure, and not a wait for money, an approval or the network.
 bool is_refused(const problem& p) {
   return p.any() && p.code != errc::insufficient_funds && p.code != errc::overloaded && p.code != errc::needs_approval
-         && p.code != errc::over_budget && p.code != errc::no_network;
+         && p.code != errc::over_budget && p.code != errc::no_network && p.code != errc::no_vault;
 }
 
 /// A content fails after months of this. With any other problem, such as a pause, no provider was tried.
@@ -37,6 +37,24 @@ bool has_found_no_provider(const problem& p) {
 /// Its piece file is damaged, and no provider has the piece.
 bool is_damaged(const content& c) {
   return c.state == content_state::packed && c.problem.code == errc::corrupt;
+}
+
+/// Why no vault makes a content safe. `in` is one of its pieces.
+result<problem> find_unprotected_cause(const records::reader& state, const piece& in, bool is_on_same_disk) {
+  const auto cause = [](const std::string& text) {
+    return problem{errc::no_vault, "Nothing protects the data: " + text};
+  };
+  WEIR_TRY(const auto all, state.list<vaults::vault>());
+  const auto sharing = std::ranges::find_if(all, [](const auto& row) { return !row.value.shares_disk.empty(); });
+  if (is_on_same_disk && sharing != all.end())
+    return cause("the vault " + sharing->value.name + " is on the same disk as " + sharing->value.shares_disk
+                 + ", so one failure can take both. Add a vault on another disk.");
+  WEIR_TRY(const bool is_of_dataset, datasets::is_unindexed_piece(state, in.cid));
+  if (is_of_dataset)
+    return cause("vaults leave the CARs of data sets out. `weir prep export` writes them.");
+  if (!in.encrypted && std::ranges::none_of(all, [](const auto& row) { return row.value.allows_plain; }))
+    return cause("it is not encrypted, and no vault was added with --allow-plain.");
+  return problem{};
 }
 
 struct rolling {

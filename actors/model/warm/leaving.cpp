@@ -1,9 +1,9 @@
 #include "actors/model/warm/leaving.hpp"
 
 #include "actors/model/catalog/catalog_hooks.hpp"
+#include "actors/model/catalog/vault_state.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
 #include "actors/model/encryption/archive_records.hpp"
-#include "actors/model/vaults/vault_state.hpp"
 #include "actors/model/warm/tables.hpp"
 #include "messages/types/text.hpp"
 #include "storage/records/groups/content_groups.hpp"

@@ -5,6 +5,7 @@
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/gate/confirmed_copies.hpp"
+#include "actors/model/gate/offload_copies.hpp"
 #include "actors/model/verdict/unread_copies.hpp"
 #include "actors/store/checks/prompt_checks.hpp"
 #include "actors/store/piece_reader/vault_fetcher.hpp"

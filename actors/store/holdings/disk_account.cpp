@@ -236,7 +236,7 @@ error disk_account::refuse(const entry& own, std::uint64_t written, const later_
   if (kept > later.packing)
     included = kept == later.packing + min_free ? " with the room that `min-free` keeps"
                                                 : " with the room that is kept for repairs and renewals";
-  return fail(errc::disk_full, std::string{disk_too_full} + "this needs " + size_text(written + kept + own.size)
+  return fail(errc::disk_full, "The node's disk is too full: this needs " + size_text(written + kept + own.size)
                                    + included + ", and only " + size_text(later.room + own.size) + " can be used.");
 }
 

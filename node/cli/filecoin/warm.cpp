@@ -2,7 +2,6 @@
 
 #include "actors/model/warm/payer.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/recovery/vault_commands.hpp"
 #include "node/cli/support/await_event.hpp"
 
 namespace weir::cli {
@@ -101,7 +100,7 @@ result<json::value> await_withdrawal(context& c) {
 
 result<int> end_warm_rent(context& c, const api_request& request) {
   WEIR_TRY(auto account, request.send(c));
-  const auto vaults = read_vaults(c);
+  const auto vaults = c.node().get("/vaults").value_or({})["items"];
   const bool keeps_data =
       !vaults.items.empty() && c.node().get("/status").value_or({})["contents"]["count"].u64().value_or(0) > 0;
   if (keeps_data

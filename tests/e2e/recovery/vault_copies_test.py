@@ -190,6 +190,16 @@ def a_source_and_a_file_that_are_larger_than_the_disk_survive_a_recovery(folder:
             check(size_of(vault) < 1.02 * before, f"the vault grew from {before} to {size_of(vault)} bytes")
 
 
+def a_run_that_lacked_room_is_not_up_to_date(folder: pathlib.Path) -> None:
+    write_tree(folder / "source", {f"videos/{number}": blob(number, 3 * MIB) for number in range(12)})
+    with small_disk(folder, 40) as disk, other_disk() as usb, computer(disk) as home:
+        home.init("--vault", usb / "weir", "--keep-free", "none")
+        home.start()
+        home.start_backup(folder / "source")
+        found = home.sync(expect=1)
+        check(any("disk was full" in gap for gap in found["lacks"]), f"{found}")
+
+
 def the_rent_ends_and_the_vault_keeps_the_history(folder: pathlib.Path) -> None:
     with other_disk() as disk, laptop_with_safe_file(folder) as laptop:
         laptop.run("offload", "docs")
@@ -215,5 +225,5 @@ if __name__ == "__main__":
     run_tests([a_backup_is_safe_and_nothing_speaks_of_providers, an_offload_needs_intact_files_and_an_upload_two_vaults,
                damage_lowers_the_run_and_the_next_one_heals_it, an_emptied_vault_is_not_absent, pruning_frees_a_forgotten_file_at_once,
                two_disks_take_turns_with_offloaded_data, a_newer_vault_is_taken_over_on_request,
-               an_old_copy_of_a_vault_is_not_called_damaged,
+               an_old_copy_of_a_vault_is_not_called_damaged, a_run_that_lacked_room_is_not_up_to_date,
                a_source_and_a_file_that_are_larger_than_the_disk_survive_a_recovery, the_rent_ends_and_the_vault_keeps_the_history])

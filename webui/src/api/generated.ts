@@ -295,7 +295,7 @@ export type ClusterStatus = {
   revision: number
 }
 
-export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget' | 'rate-limited' | 'no-quorum'
+export type Code = 'none' | 'usage' | 'invalid-argument' | 'malformed' | 'invalid-cid' | 'invalid-path' | 'invalid-range' | 'too-large' | 'unauthenticated' | 'forbidden' | 'not-found' | 'already-exists' | 'unsupported' | 'precondition' | 'conflict' | 'not-leader' | 'outcome-unknown' | 'compacted' | 'disk-full' | 'io' | 'corrupt' | 'changed' | 'data-in-use' | 'data-too-new' | 'wrong-network' | 'overloaded' | 'timeout' | 'cancelled' | 'shutting-down' | 'unreachable' | 'protocol' | 'no-network' | 'chain-error' | 'out-of-sync' | 'deal-rejected' | 'no-providers' | 'insufficient-funds' | 'price-too-high' | 'signature' | 'internal' | 'needs-approval' | 'over-budget' | 'rate-limited' | 'no-quorum' | 'no-vault'
 
 export type ColdConfig = {
   enabled: boolean

@@ -39,7 +39,8 @@ def largest_piece(vault: pathlib.Path) -> pathlib.Path:
 @contextlib.contextmanager
 def other_disk() -> Iterator[pathlib.Path]:
     """A folder on another file system than the test's own."""
-    with tempfile.TemporaryDirectory(prefix="weir-e2e-", dir="/var/tmp" if tempfile.gettempdir().startswith("/dev/shm") else "/dev/shm") as made:
+    place = "/var/tmp" if tempfile.gettempdir().startswith("/dev/shm") else "/dev/shm"
+    with tempfile.TemporaryDirectory(prefix="weir-e2e-", dir=place) as made:
         pathlib.Path(made).chmod(0o777)  # a terminal has another user
         yield pathlib.Path(made)
 

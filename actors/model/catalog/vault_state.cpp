@@ -1,7 +1,6 @@
-#include "actors/model/vaults/vault_state.hpp"
+#include "actors/model/catalog/vault_state.hpp"
 
 #include "actors/model/catalog/catalog_state.hpp"
-#include "actors/model/contents/disk_wait.hpp"
 #include "actors/model/contents/old_place.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "messages/types/text.hpp"
@@ -32,8 +31,7 @@ result<std::string> gap_in_collection(const records::reader& state, const vault&
   };
   WEIR_CHECK(state.each<sync_run>(take, {records::encode_prefix(parent.value.id), {}}));
   const auto& name = parent.value.name;
-  const auto lacked_room = [](const sync_failure& each) { return each.message.contains(disk_too_full); };
-  if (newest && std::ranges::any_of(newest->value.outcome.failures, lacked_room))
+  if (newest && newest->value.outcome.lacked_room)
     return "the files of " + name + " that its newest run left out, because the node's disk was full";
   if (newest && newest->rev > record.through && !newest->value.thinned && !newest->value.is_altered
       && named_run_of(record, parent.value.id)
