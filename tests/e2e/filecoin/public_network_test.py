@@ -38,11 +38,13 @@ def a_withdrawal_without_a_receipt_is_not_deposited_again(folder: pathlib.Path) 
 
 def a_refused_deposit_is_no_funds_and_becomes_a_condition(folder: pathlib.Path) -> None:
     with laptop_with_safe_file(folder, "3USDFC") as laptop:
+        laptop.pass_time(8 * HOUR)  # until then, the account may have been read before its rent began
         due = laptop.get("/warm")["topUp"]["by"]
         laptop.chain.missing_method = "GasEstimateMessageGas"
         laptop.fund("50USDFC")
         laptop.pass_time(8 * HOUR)
-        check(laptop.get("/warm")["topUp"]["by"] < due + 10 * DAY and not laptop.warnings(), f"{laptop.get('/warm')} {laptop.warnings()}")
+        check(laptop.get("/warm")["topUp"]["by"] < due + 10 * DAY, f"it was due at {due}: {laptop.get('/warm')}")
+        check(not laptop.warnings(), str(laptop.warnings()))
         laptop.stay_off(DAY)
         blocked = eventually(lambda: laptop.warnings().get("deposit-blocked"), "the condition")
         check("50 USDFC" in blocked["problem"]["message"], str(blocked))

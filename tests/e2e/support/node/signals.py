@@ -54,10 +54,13 @@ class Rig:
         return *self.monitor.options(name), "--alert-url", f"{self.receiver.url}/{name}/{SECRET}"
 
     def start(self, *options: object, funded: bool = True) -> Member:
-        self.node = self.cluster.node("node", *self.options("node"), *options).restart()
         if not self.cluster.devnet:
-            self.node.show_words()
-        else:
+            # With the rig's short delays, the node would report its unshown words before a test can ask for them.
+            first_run = self.cluster.node("node", *options).restart()
+            first_run.show_words()
+            check(first_run.stop() == 0, first_run.tail())
+        self.node = self.cluster.node("node", *self.options("node"), *options).restart()
+        if self.cluster.devnet:
             self.address = self.api.post("/api/v1/wallets", {"name": "default"})["addr"]
             if funded:
                 self.fund()
