@@ -92,7 +92,7 @@ result<attachment> vault_session::attach(const vault& record) {
                                             "`weir vault add "
                                           + record.name + " " + record.place + "` to fill it again."},
                       true};
-  const attachment absent{
+  attachment absent{
       {errc::not_found, "It is not at " + record.place + (mark.exists ? ", which has another vault." : ".")}};
   if (mark.is_authentic && record.is_folder())
     other_vault_ = absent;

@@ -16,8 +16,9 @@ result<chunk> read_vault_range(const domain& d, const vault& from, const fetch_r
   bytes data(range.length);
   const auto store = d.vaults->open(from.place);
   const auto done = [&]() -> status {
+    if (!store)
+      return store.error();
     const auto state = d.look();
-    WEIR_CHECK(store);
     WEIR_TRY(const auto p, state->get<piece>(range.piece));
     WEIR_TRY(const auto file, state->get<stored_piece>({range.piece, from.name}));
     return read_piece(**store, {range.piece, p.value.padded_size, file.value.size}, range.offset, data);
