@@ -105,6 +105,11 @@ void true_copies::audit() {
   audited_head_ = network_.head_time();
   layout before{std::exchange(now_.holders, {}), std::exchange(changed_places_, {})};
   find_holders();
+  // A repair and the release that it allows can fall between two audits.
+  std::erase_if(destroyed_at_, [this](const auto& row) {
+    const auto file = file_of(row.first.first, row.first.second);
+    return fs::exists(file) && !begins_with_filler(file);
+  });
   std::set<std::string> thinned;
   for (const auto& [piece, holders] : before.holders)
     if (const auto left = now_.holders.find(piece); left == now_.holders.end() || left->second != holders)
@@ -122,7 +127,7 @@ void true_copies::audit() {
       check_content(content, before, is_early ? -never : now() - deadline::confirmation - audit_delay);
   std::erase_if(destroyed_at_, [this](const auto& row) {
     const auto& [piece, holder] = row.first;
-    return !begins_with_filler(file_of(piece, holder)) && (holder == local_disk || fs::exists(file_of(piece, holder)));
+    return holder == local_disk && !fs::exists(file_of(piece, holder));
   });
 }
 
