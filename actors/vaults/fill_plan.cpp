@@ -40,7 +40,7 @@ public:
     if (v_.checks.is_open())
       return check_of(step_kind::check,
                       [this](const stored_piece& file) { return file.check_number < v_.checks.requested; });
-    if (has_passed(std::max(v_.checked, v_.added), now_, scrub_interval))
+    if (is_scrub_due(v_, now_))
       return plan_scrub();
     const bool awaits_part = !found_.read_only.any() && (has_unnamed() || lacks_wanted());
     return {awaits_part || v_.syncs.is_open() || v_.prunes.is_open() ? step_kind::wait : step_kind::rest};
@@ -137,6 +137,10 @@ private:
 
 bool has_passed(unix_ms since, unix_ms now, std::chrono::milliseconds time) {
   return std::abs(now.value - since.value) >= time.count();
+}
+
+bool is_scrub_due(const vault& record, unix_ms now) {
+  return has_passed(record.checked.value != 0 ? record.checked : record.added, now, scrub_interval);
 }
 
 fill_step next_step(const vault_survey& found, const fill_schedule& schedule, unix_ms now) {

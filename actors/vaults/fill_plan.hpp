@@ -89,6 +89,8 @@ struct fill_step {
 /// A clock that was set back must not delay the work.
 bool has_passed(unix_ms since, unix_ms now, std::chrono::milliseconds time);
 
+bool is_scrub_due(const vault& record, unix_ms now);
+
 /// The survey must have no corrections left.
 fill_step next_step(const vault_survey& found, const fill_schedule& schedule, unix_ms now);
 

@@ -198,7 +198,7 @@ task<bool> vault_filler::has_work(vault record) {
     forget_failures();
     is_due_ = true;
   }
-  if (is_due_ || has_passed(std::max(record.checked, record.added), scrub_interval))
+  if (is_due_ || is_scrub_due(record, owner_.now()))
     co_return true;
   const bool takes_changes = !record.is_read_only && has_passed(schedule_.part_tried, part_interval);
   const auto find_change = [lacks_room = lacks_room_, takes_changes](vault_session& s) -> result<bool> {

@@ -48,6 +48,14 @@ TEST_F(fill_plan, an_idle_vault_rests_until_its_scrub) {
   EXPECT_EQ(step().kind, step_kind::scrub);
 }
 
+TEST_F(fill_plan, a_clock_that_is_earlier_than_the_vault_scrubs_once) {
+  add_file("a");
+  pass(-std::chrono::days{400});
+  EXPECT_EQ(step().kind, step_kind::scrub);
+  found.record.checked = now;
+  EXPECT_EQ(step().kind, step_kind::rest);
+}
+
 TEST_F(fill_plan, frees_before_it_fills_and_no_file_holds_back_another) {
   found.expired = {{"pieces/old"}};
   found.missing = {piece_of("a", 1024), piece_of("b", 1024)};
