@@ -106,7 +106,7 @@ private:
   double weights_ = 0, sum_ = 0;
 };
 
-/// The size of one warm copy, or of a vault's. 0 if there is none, or if a copy is still on its way.
+/// The size of one warm copy, or of a vault's. 0 if there is none, or if a copy is still pending.
 result<std::uint64_t> settled_rented_size(const records::reader& state, const piece& p, bool is_in_vaults) {
   std::uint64_t size = 0;
   if (p.state != weir::piece_state::placed || !(p.providers.is_warm() || is_in_vaults))
