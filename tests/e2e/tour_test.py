@@ -96,7 +96,8 @@ def the_guide_begins_with_a_disk(folder: pathlib.Path) -> None:
     write_tree(folder / "ann", FILES)
     with other_disk() as disk, Terminal(folder / "ann") as terminal:
         shown = terminal.paste(block.replace("/media/ann/usb", str(disk)), INIT_ANSWERS)
-    check(re.search(r"Safe as of .*, in main\.", shown) and not re.search("provider|payment|funds|FIL", shown), shown)
+    after_the_words = shown[shown.index("\nWrote "):]  # "payment" can be a seed word
+    check(re.search(r"Safe as of .*, in main\.", shown) and not re.search("provider|payment|funds|FIL", after_the_words), shown)
     check((folder / "ann/letter.txt").read_bytes() == FILES["Documents/letter.txt"], "the file did not come back")
 
 
