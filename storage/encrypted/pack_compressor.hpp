@@ -17,9 +17,9 @@ struct frame_layout {
   std::uint64_t stored_from = ~std::uint64_t{}; ///< the bytes from here on are framed, but not compressed
 };
 
-/// Streams the compressed pack to `out` in under 2 MiB of memory and the table, and returns its size. Returns nothing,
-/// and has written less than the CAR's size, if compression saves less than 1/32 or needs too many frames.
-/// errc::changed if the source gives another size than it declared, and the errors of the source and of `out`.
+/// Streams the compressed pack to `out` and returns its size. It uses up to five threads, 20 MiB and the table.
+/// Returns nothing, and has written less than the CAR's size, if compression saves less than 1/32 or needs too many
+/// frames. errc::changed if the source gives another size than it declared, and the errors of the source and of `out`.
 result<std::optional<std::uint64_t>> compress_pack(const segment_source& plain, const frame_layout& layout,
                                                    const byte_sink& out);
 
