@@ -36,7 +36,9 @@ constexpr std::size_t max_deferred_files = 10'000;
 /// The block store keeps a larger block in a file of its own, whose syncs a few such files in each batch cannot share.
 constexpr std::size_t max_small_file = block_store::options{}.small_block;
 /// Enough files of one block to fill the lanes of the hash functions, and to share their syncs.
-constexpr std::size_t leaf_batch_size = 8 << 20;
+constexpr std::size_t leaf_batch_size = 4 << 20;
+/// One is written while the other is committed.
+constexpr std::size_t max_sent_batches = 2;
 
 collections::object_metadata metadata_of_file(const folder_sync::planned_file& f) {
   return {f.content_type, f.mtime, {}, {f.mode, f.kind == folder_sync::file_kind::link}, f.change_stamp, f.attributes};
@@ -206,8 +208,19 @@ bool local_sink::must_wait(const planned_file& f) const {
   return run_.d.world.wall().value / 1000 - since < interval;
 }
 
+/// After an error it waits for the batches that were sent, so that no entry follows the end of its run.
 task<nothing> local_sink::store(std::span<planned_file> files, upload_listener& listener) {
   entries_.clear();
+  WEIR_AWAIT_RESULT(const auto stored, store_each(files, listener));
+  for (auto& sent : std::exchange(sent_batches_, {})) {
+    WEIR_AWAIT_RESULT(const auto outcomes, std::move(sent.outcomes));
+    for (std::size_t i = 0; outcomes && i < sent.batch.files.size(); ++i)
+      finish(*sent.batch.files[i], to_status(outcomes->entries.at(i)), listener);
+  }
+  co_return stored;
+}
+
+task<nothing> local_sink::store_each(std::span<planned_file> files, upload_listener& listener) {
   for (auto& f : files) {
     if (run_.is_stopping())
       co_return fail(errc::cancelled);
@@ -218,7 +231,7 @@ task<nothing> local_sink::store(std::span<planned_file> files, upload_listener& 
     else
       WEIR_AWAIT_CHECK(store_file(f, listener));
   }
-  WEIR_AWAIT_CHECK(send_batches(listener));
+  WEIR_AWAIT_CHECK(flush_batches(listener));
   if (oversized_.size() >= max_deferred_files)
     WEIR_AWAIT_CHECK(store_deferred(listener));
   co_return nothing{};
@@ -250,49 +263,54 @@ task<nothing> local_sink::store_file(planned_file& f, upload_listener& listener)
   batch.request.objects.push_back({object_of(f), std::make_shared<const bytes>(**std::move(data))});
   batch.files.push_back(&f);
   if (small_.files.size() == put_many_limits::max_files || small_.size >= put_many_limits::max_bytes)
-    return send_batch(listener);
+    return send_batch(small_, listener);
   if (leaves_.size >= leaf_batch_size)
-    return send_leaves(listener);
+    return send_batch(leaves_, listener);
   return nothing{};
 }
 
-task<nothing> local_sink::send_batches(upload_listener& listener) {
-  WEIR_AWAIT_CHECK(send_batch(listener));
-  WEIR_AWAIT_CHECK(send_leaves(listener));
+task<nothing> local_sink::flush_batches(upload_listener& listener) {
+  WEIR_AWAIT_CHECK(send_batch(small_, listener));
+  WEIR_AWAIT_CHECK(send_batch(leaves_, listener));
+  while (!sent_batches_.empty())
+    WEIR_AWAIT_CHECK(finish_oldest_batch(listener));
   co_return nothing{};
 }
 
-/// A file that is refused is sent again alone, because it may fit where the batch does not, or wait for its room.
-task<nothing> local_sink::send_leaves(upload_listener& listener) {
-  auto batch = std::exchange(leaves_, {});
-  if (batch.files.empty())
+task<nothing> local_sink::send_batch(file_batch& open, upload_listener& listener) {
+  if (open.files.empty())
     co_return nothing{};
   WEIR_AWAIT_CHECK(begin_run());
-  WEIR_AWAIT_RESULT(const auto outcomes,
-                    ask_actor(run_.self, folder_write_timeout, run_.services.objects, std::move(batch.request)));
-  for (std::size_t i = 0; i < batch.files.size(); ++i) {
-    if (outcomes && outcomes->entries.at(i))
-      finish(*batch.files[i], {}, listener);
+  auto outcomes = ask_actor(run_.self, folder_write_timeout, run_.services.objects, open.request);
+  sent_batches_.push_back({std::exchange(open, {}), std::move(outcomes)});
+  if (sent_batches_.size() > max_sent_batches)
+    WEIR_AWAIT_CHECK(finish_oldest_batch(listener));
+  co_return nothing{};
+}
+
+/// A larger file that is refused is sent again alone, because it may fit where the batch does not, or wait for its
+/// room. The run ends if the node refuses every small file of a batch, as it does when the disk is full.
+task<nothing> local_sink::finish_oldest_batch(upload_listener& listener) {
+  auto sent = std::move(sent_batches_.front());
+  sent_batches_.pop_front();
+  const auto& files = sent.batch.files;
+  const bool is_small = files.front()->size <= max_small_file;
+  WEIR_AWAIT_RESULT(auto outcomes, std::move(sent.outcomes));
+  if (is_small && !outcomes) {
+    while (!sent_batches_.empty()) // they hold room
+      WEIR_AWAIT_CHECK(finish_oldest_batch(listener));
+    WEIR_AWAIT(outcomes, put_when_room(std::move(sent.batch.request)));
+  }
+  if (is_small && std::ranges::none_of(outcomes->entries, [](const auto& entry) { return entry.ok(); }))
+    co_return outcomes->entries.at(0).error();
+  for (std::size_t i = 0; i < files.size(); ++i) {
+    if (const auto stored = outcomes ? to_status(outcomes->entries.at(i)) : outcomes.error(); stored || is_small)
+      finish(*files[i], stored, listener);
     else if (run_.is_stopping())
       co_return fail(errc::cancelled);
     else
-      WEIR_AWAIT_CHECK(send_alone(*batch.files[i], listener));
+      WEIR_AWAIT_CHECK(send_alone(*files[i], listener));
   }
-  co_return nothing{};
-}
-
-/// The run ends if the node refuses every file, as it does when the disk is full.
-task<nothing> local_sink::send_batch(upload_listener& listener) {
-  auto batch = std::exchange(small_, {});
-  const auto& files = batch.files;
-  if (files.empty())
-    co_return nothing{};
-  WEIR_AWAIT_CHECK(begin_run());
-  WEIR_AWAIT(const auto outcomes, put_when_room(std::move(batch.request)));
-  if (std::ranges::none_of(outcomes.entries, [](const auto& entry) { return entry.ok(); }))
-    co_return outcomes.entries.at(0).error();
-  for (std::size_t i = 0; i < files.size(); ++i)
-    finish(*files[i], to_status(outcomes.entries.at(i)), listener);
   co_return nothing{};
 }
 
@@ -319,16 +337,17 @@ task<object_outcomes> local_sink::put_when_room(put_small_objects batch) {
 task<nothing> local_sink::send_alone(planned_file& f, upload_listener& listener) {
   // The files before it must not wait for a long upload, and it may displace one of them.
   if (f.displaces || f.size >= min_large_file)
-    WEIR_AWAIT_CHECK(send_batches(listener));
+    WEIR_AWAIT_CHECK(flush_batches(listener));
   WEIR_CO_TRY(const bool is_in_stretches, has_stretches(f));
   for (bool fits = !is_in_stretches; fits;) {
     WEIR_AWAIT_RESULT(const auto sent, stream(f, listener));
     const auto outcome = sent ? sent->stored : status{sent.error()};
-    if (!outcome && accounts::is_disk_full(outcome.error()) && can_use_stretches(f)) {
+    const bool lacks_room = !outcome && (outcome.error().code == errc::disk_full || is_disk_wait(outcome.error()));
+    if (lacks_room && (!sent_batches_.empty() || !small_.files.empty())) { // a sent batch holds more than it will need
+      WEIR_AWAIT_CHECK(flush_batches(listener));
+    } else if (!outcome && accounts::is_disk_full(outcome.error()) && can_use_stretches(f)) {
       fits = false;
     } else if (!sent) {
-      if (is_disk_wait(sent.error()))
-        WEIR_AWAIT_CHECK(send_batch(listener));
       WEIR_AWAIT_CHECK(wait_for_room(sent.error(), estimate_real_size(f.disk_path, f.size)));
     } else if (!folder_sync::take_retry(f, outcome)) {
       finish(f, outcome, listener);
@@ -352,20 +371,21 @@ task<local_sink::file_outcome> local_sink::stream(planned_file& f, upload_listen
   WEIR_AWAIT(const auto writer,
              collections::open_object_writer(run_.self, run_.services.objects, run_.job.owner, chunker));
   md5_stream md5;
+  std::optional<task<nothing>> writing; // of the previous chunk, while the next is read
   do {
-    auto data = file->read(max_chunk);
+    auto data = file->at_end() && writing ? bytes{} : file->read(max_chunk);
     if (!data)
       co_return file_outcome{data.error()};
     md5.update(*data);
     listener.on_read(file->position());
     const chunk next = std::make_shared<const bytes>(*std::move(data));
-    if (next->empty())
-      continue;
-    WEIR_AWAIT_RESULT(const auto written, ask_actor(run_.self, folder_write_timeout, writer->actor(), next));
+    WEIR_AWAIT_RESULT(const auto written, std::exchange(writing, std::nullopt).value_or(nothing{}));
     if (!written && real_size < f.size && written.error().code == errc::disk_full && written.error().limit.empty())
       co_return file_outcome{written.error()}; // the estimate was too low
     WEIR_CO_CHECK(written);
-  } while (!file->at_end());
+    if (!next->empty())
+      writing.emplace(ask_actor(run_.self, folder_write_timeout, writer->actor(), next));
+  } while (writing || !file->at_end());
   auto object = object_of(f);
   object.entry.etag = to_hex(md5.current());
   WEIR_AWAIT_CHECK(begin_run());

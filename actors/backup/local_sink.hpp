@@ -4,6 +4,8 @@
 #include "actors/collections/folder_sync/sync_sink.hpp"
 #include "actors/jobs/job_run.hpp"
 
+#include <deque>
+
 namespace weir::queue {
 
 class local_sink final : public folder_sync::sync_sink {
@@ -40,6 +42,12 @@ private:
     std::size_t size = 0;
   };
 
+  /// The node stores it while the next files are read.
+  struct sent_batch {
+    file_batch batch;
+    task<object_outcomes> outcomes;
+  };
+
   template <class Request>
   task<typename Request::response> ask(Request request) const;
   result<bool> needs_source(const content_id& id) const;
@@ -47,9 +55,10 @@ private:
   bool must_wait(const planned_file& f) const;
   new_object object_of(const planned_file& f) const;
   task<nothing> store_file(planned_file& f, upload_listener& listener);
-  task<nothing> send_batch(upload_listener& listener);
-  task<nothing> send_leaves(upload_listener& listener);
-  task<nothing> send_batches(upload_listener& listener);
+  task<nothing> store_each(std::span<planned_file> files, upload_listener& listener);
+  task<nothing> send_batch(file_batch& open, upload_listener& listener);
+  task<nothing> flush_batches(upload_listener& listener);
+  task<nothing> finish_oldest_batch(upload_listener& listener);
   task<object_outcomes> put_when_room(put_small_objects batch);
   task<nothing> send_alone(planned_file& f, upload_listener& listener);
   task<file_outcome> stream(planned_file& f, upload_listener& listener);
@@ -74,6 +83,7 @@ private:
 
   file_batch small_;
   file_batch leaves_; ///< the larger files that are one block
+  std::deque<sent_batch> sent_batches_;
 };
 
 } // namespace weir::queue
