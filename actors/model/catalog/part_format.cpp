@@ -71,6 +71,8 @@ struct part_writer::state {
   ~state() { deflateEnd(&stream); }
 
   status deflate_all(bytes_view input, int flush) {
+    if (input.empty() && flush == Z_NO_FLUSH)
+      return {};
     set_zlib_input(stream, input);
     do {
       set_zlib_output(stream, slice);
@@ -83,13 +85,16 @@ struct part_writer::state {
   }
 
   /// The first error stays, so a part that lacks an item can never be finished.
-  status append(const result<std::string>& item) {
+  status append(result<std::string> item) {
+    if (item && compressor)
+      item = compressor->compress(*item, false);
     if (outcome)
       outcome = item ? deflate_all(as_bytes(*item), Z_NO_FLUSH) : status{item.error()};
     return outcome;
   }
 
   age::encryptor encryptor;
+  std::optional<item_compressor> compressor;
   z_stream stream{};
   bytes slice = bytes(zlib_slice_size);
   status outcome;
@@ -112,6 +117,14 @@ result<part_writer> part_writer::create(const part_header& header, const age::id
 
 status part_writer::omit_indexes() {
   return state_->append(encode_no_indexes_item());
+}
+
+status part_writer::compress_harder() {
+  WEIR_CHECK(state_->deflate_all({}, Z_BLOCK));
+  if (deflateParams(&state_->stream, Z_NO_COMPRESSION, Z_DEFAULT_STRATEGY) != Z_OK)
+    return fail(errc::internal, "A part of the catalog cannot be compressed.");
+  state_->compressor.emplace();
+  return {};
 }
 
 status part_writer::add(const mutation& row) {
@@ -142,7 +155,8 @@ status part_writer::finish() {
   auto earlier = std::exchange(state_->outcome, fail(errc::precondition, "The part of the catalog is finished."));
   if (!earlier)
     return earlier;
-  WEIR_CHECK(state_->deflate_all({}, Z_FINISH));
+  WEIR_TRY(const auto rest, state_->compressor ? state_->compressor->compress({}, true) : std::string{});
+  WEIR_CHECK(state_->deflate_all(as_bytes(rest), Z_FINISH));
   return state_->encryptor.finish();
 }
 

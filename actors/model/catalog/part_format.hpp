@@ -63,6 +63,8 @@ public:
 
   /// Declares that no index rows follow, so that earlier versions refuse the part.
   status omit_indexes();
+  /// Makes the rest of the part about half as large. `has_room_for` cannot be used then.
+  status compress_harder();
   /// A record or an index entry as the store has it, or its deletion.
   status add(const mutation& row);
   status add(extra_kind kind, std::string_view name, bytes_view data);

@@ -3,14 +3,25 @@
 #include "storage/records/codec.hpp"
 #include "storage/records/derived_indexes.hpp"
 
+#include <zstd.h>
+
 namespace weir::recovery {
 
 namespace {
 
 /// The numbers are part of the format: append only.
-enum item_kind : std::uint8_t { header_item = 1, put_item = 2, erase_item = 3, extra_item = 4, no_indexes_item = 5 };
+enum item_kind : std::uint8_t {
+  header_item = 1,
+  put_item = 2,
+  erase_item = 3,
+  extra_item = 4,
+  no_indexes_item = 5,
+  compressed_item = 6
+};
 
 constexpr std::size_t item_prefix_size = 5;
+/// The window has 16 MiB, and the hash table an entry for every 16 bytes of it.
+constexpr int item_window_log = 24, item_hash_log = 20;
 
 error item_too_large(std::size_t size) {
   return fail(errc::too_large, "An item of the catalog is too large.", std::to_string(size),
@@ -90,6 +101,52 @@ result<std::string> encode_no_indexes_item() {
   return frame_item(no_indexes_item, {});
 }
 
+result<std::string> item_compressor::compress(std::string_view items, bool is_end) {
+  const auto failed = [] { return fail(errc::internal, "A part of the catalog cannot be compressed."); };
+  if (!context_) {
+    context_.reset(ZSTD_createCCtx(), ZSTD_freeCCtx);
+    slice_.resize(ZSTD_CStreamOutSize());
+    if (!context_ || ZSTD_isError(ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_windowLog, item_window_log)) != 0
+        || ZSTD_isError(ZSTD_CCtx_setParameter(context_.get(), ZSTD_c_hashLog, item_hash_log)) != 0)
+      return failed();
+  }
+  std::string written;
+  ZSTD_inBuffer in{items.data(), items.size(), 0};
+  for (std::size_t left = 1; is_end ? left != 0 : in.pos < in.size;) {
+    ZSTD_outBuffer out{slice_.data(), slice_.size(), 0};
+    left = ZSTD_compressStream2(context_.get(), &out, &in, is_end ? ZSTD_e_end : ZSTD_e_continue);
+    if (ZSTD_isError(left) != 0)
+      return failed();
+    WEIR_TRY(const auto item, out.pos == 0 ? std::string{} : frame_item(compressed_item, {slice_.data(), out.pos}));
+    written += item;
+  }
+  return written;
+}
+
+status item_decoder::decompress(std::string_view body) {
+  if (!context_)
+    context_.reset(ZSTD_createDCtx(), ZSTD_freeDCtx);
+  if (!inner_) {
+    if (!context_ || ZSTD_isError(ZSTD_DCtx_setParameter(context_.get(), ZSTD_d_windowLogMax, item_window_log)) != 0)
+      return fail(errc::internal, "The catalog's decompressor cannot be started.");
+    inner_ = std::make_unique<item_decoder>(*visitor_);
+    inner_->has_header_ = inner_->is_inner_ = true;
+  }
+  bytes slice(ZSTD_DStreamOutSize());
+  ZSTD_inBuffer in{body.data(), body.size(), 0};
+  for (bool is_full = true; is_full || in.pos < in.size;) {
+    ZSTD_outBuffer out{slice.data(), slice.size(), 0};
+    const auto left = ZSTD_decompressStream(context_.get(), &out, &in);
+    if (ZSTD_isError(left) != 0)
+      return item_damaged();
+    WEIR_CHECK(inner_->write(bytes_view{slice}.first(out.pos)));
+    if (left == 0)
+      return in.pos < in.size ? item_damaged() : std::exchange(inner_, nullptr)->finish();
+    is_full = out.pos == out.size;
+  }
+  return {};
+}
+
 status item_decoder::write(bytes_view slice) {
   pending_.append(as_text(slice));
   std::string_view rest = pending_;
@@ -109,7 +166,7 @@ status item_decoder::write(bytes_view slice) {
 }
 
 status item_decoder::finish() const {
-  if (!has_header_ || !pending_.empty())
+  if (!has_header_ || !pending_.empty() || inner_)
     return item_damaged();
   return {};
 }
@@ -130,6 +187,8 @@ status item_decoder::visit(std::uint8_t kind, std::string_view body) {
     return visit_extra_item(*visitor_, body);
   case no_indexes_item:
     return body.empty() ? status{} : status{item_damaged()};
+  case compressed_item:
+    return is_inner_ ? item_damaged() : decompress(body);
   default:
     return item_too_new(kind);
   }

@@ -39,6 +39,7 @@ result<vault_part> write_part_after(vault_store& store, const records::record_st
     };
     WEIR_TRY(auto writer, recovery::part_writer::create(header, key, counting));
     WEIR_CHECK(writer.omit_indexes());
+    WEIR_CHECK(writer.compress_harder());
     if (part.is_base())
       WEIR_CHECK(recovery::write_base_rows(order.source, {}, writer));
     else

@@ -16,13 +16,14 @@ struct catalog_part_format : testing::Test {
                              {table_id::providers, "empty", std::string{}},
                              {table_id::buckets, "gone", std::nullopt}};
 
-  bytes written() {
+  bytes written(bool compresses_harder = false) {
     bytes file;
     auto writer = *part_writer::create(header, key, [&](bytes_view data) {
       file.insert(file.end(), data.begin(), data.end());
       return status{};
     });
     EXPECT_TRUE(writer.omit_indexes());
+    EXPECT_TRUE(!compresses_harder || writer.compress_harder());
     EXPECT_TRUE(writer.add({table_id::cid_contents, "a reader skips this", std::string{}}));
     for (const auto& row : rows)
       EXPECT_TRUE(writer.add(row));
@@ -57,6 +58,17 @@ TEST_F(catalog_part_format, what_is_written_is_read) {
   EXPECT_TRUE(read_rows == rows);
   EXPECT_EQ(extra, "site=secret");
   EXPECT_LT(file.size(), 320'000U);
+}
+
+TEST_F(catalog_part_format, harder_compression_finds_distant_repeats) {
+  rows.push_back({table_id::placements, "again", rows[0].value});
+  std::vector<mutation> read_rows;
+  const auto file = written(true);
+  EXPECT_EQ(error_of(file, {.row = [&](const mutation& row) { return read_rows.push_back(row), status{}; }}),
+            errc::none);
+  EXPECT_TRUE(read_rows == rows);
+  EXPECT_LT(file.size(), 320'000U);
+  EXPECT_GT(written().size(), 600'000U);
 }
 
 TEST_F(catalog_part_format, a_changed_or_truncated_part_and_another_key_are_refused) {
@@ -95,6 +107,13 @@ TEST_F(catalog_part_format, the_header_comes_first_and_once_and_items_are_bounde
   EXPECT_EQ(error_in(first + first), errc::corrupt);
   EXPECT_EQ(error_in(first + row.substr(0, 6)), errc::corrupt);
   EXPECT_EQ(error_in(first + "\x02\x7f\xff\xff\xff"), errc::too_large);
+
+  const auto compressed = [](const std::string& items) { return *item_compressor{}.compress(items, true); };
+  EXPECT_EQ(error_in(first + compressed(row + row)), errc::none);
+  EXPECT_EQ(error_in(first + compressed(first)), errc::corrupt);
+  EXPECT_EQ(error_in(first + compressed(row.substr(0, 6))), errc::corrupt);
+  EXPECT_EQ(error_in(first + compressed(compressed(row))), errc::corrupt);
+  EXPECT_EQ(error_in(first + *item_compressor{}.compress(*encode_item(rows[0]), false)), errc::corrupt);
 }
 
 } // namespace
