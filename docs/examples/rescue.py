@@ -1,17 +1,19 @@
 #!/usr/bin/env python3
 """Usage: rescue.py PIECES OUTPUT < words.txt
-Writes the files of a folder of encrypted pieces into a new or empty folder. Needs `age`, and `zstd` for compressed pieces.
-See docs/reference/archive-format.md."""
+Writes the files of a folder of encrypted pieces into a new or empty folder. Needs `age`, `zstd` for compressed pieces,
+and the Python package `cryptography` for damaged ones. See docs/reference/archive-format.md."""
 import base64
 import hashlib
 import hmac
 import io
 import itertools
 import json
+import mmap
 import os
 import re
 import shutil
 import sqlite3
+import struct
 import subprocess
 import sys
 import tempfile
@@ -23,7 +25,8 @@ from typing import Any, BinaryIO
 
 RAW, DAG_PB, FOLDER, SYMLINK, SHARD = 0x55, 0x70, 1, 4, 5  # two codecs, and three types of UnixFS nodes
 STRETCH = "00000000-0000-8"  # begins the id of a content that has only blocks of a larger file
-MISSING = "A piece with some of its blocks is missing."
+MISSING = "A piece with some of its blocks is missing or damaged."
+CHUNK, ZSTD = 65552, b"\x28\xb5\x2f\xfd"  # the size of an encrypted chunk with its tag, and the start of a compressed frame
 failures: list[str] = []
 pruned: list[str] = []  # old versions that lack a piece; name lists outlive them
 no_room: list[str] = []  # old versions that did not fit
@@ -100,7 +103,7 @@ def load(db: sqlite3.Connection, cid: bytes) -> tuple[defaultdict[int, list[Any]
 
 def decompress(plain: Path) -> None:  # in place, if it is compressed
     with plain.open("rb") as file:
-        if file.read(4) != b"\x28\xb5\x2f\xfd":
+        if file.read(4) != ZSTD:
             return
     if not shutil.which("zstd"):
         raise ValueError("It is compressed. Install `zstd`.")
@@ -108,9 +111,64 @@ def decompress(plain: Path) -> None:  # in place, if it is compressed
     if zstd.returncode:
         raise ValueError(f"It did not decompress. {zstd.stderr.splitlines()[:1]}")
 
-def index_piece(db: sqlite3.Connection, piece: Path, plain: Path, seed: bytes) -> list[bytes]:  # returns its name list
-    with plain.with_name("age").open("wb") as outer:
-        outer.writelines(block for codec, _, _, block in car_blocks(piece) if codec == RAW)
+def intact_blocks(path: Path) -> Iterator[tuple[int, bytes, int, bytes]]:  # as `car_blocks`, but it searches past damage
+    frames, at = re.compile(rb"([\x80-\xff]{0,3}[\x01-\x7f])(?:\x01([\x55\x70]))?\x12\x20(.{32})", re.DOTALL), 0
+    with path.open("rb") as file, mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as car:
+        while found := frames.search(car, at):
+            block, at = car[found.end():found.end(1) + min(varint(io.BytesIO(found[1])), 1 << 22)], found.start() + 1
+            if hashlib.sha256(block).digest() == found[3]:
+                at = found.end() + len(block)
+                yield found[2][0] if found[2] else DAG_PB, found[3], found.end(), block
+
+def salvage_pack(piece: Path, pack: Path, key: bytes) -> None:  # `age` stops at a damaged chunk; this writes zeros for it
+    try:
+        from cryptography.exceptions import InvalidTag
+        from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X25519PublicKey
+        from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
+    except ImportError:
+        raise ValueError("It is damaged. Install the Python package `cryptography` to rescue the rest of it.") from None
+    def cipher(material: bytes, salt: bytes, info: bytes) -> Any:
+        return ChaCha20Poly1305(hmac.digest(hmac.digest(salt, material, "sha256"), info + b"\x01", "sha256"))
+    leaves = ((start, block) for codec, _, start, block in intact_blocks(piece) if codec == RAW)
+    start, header = next(leaves, (0, b""))
+    if not (stanza := re.match(rb"age-encryption.org/v1\n-> X25519 (.*)\n(.*)\n", header)):
+        raise ValueError("It is damaged at its start, or not an encrypted piece.")
+    (share, wrapped), identity = (base64.b64decode(text + b"=") for text in stanza.groups()), X25519PrivateKey.from_private_bytes(key)
+    secret, own = (identity.exchange(X25519PublicKey.from_public_bytes(point)) for point in (share, b"\x09" + bytes(31)))
+    try:
+        payload = cipher(cipher(secret, share + own, b"age-encryption.org/v1/X25519").decrypt(bytes(12), wrapped, None), header[-16:], b"payload")
+    except InvalidTag:
+        raise ValueError("It did not open. Are the words right, and spelled out?") from None
+    end, number = start + len(header), 0
+    with pack.open("wb") as out:
+        for start, block in leaves:
+            number, end = number + (start - end) // CHUNK, start + len(block)  # a node between two leaves is smaller than one
+            for skipped, is_last in itertools.product((0, -1), (0, 1)):
+                with suppress(InvalidTag, OverflowError):
+                    chunk = payload.decrypt((number + skipped).to_bytes(11, "big") + bytes([is_last]), block, None)
+                    os.pwrite(out.fileno(), chunk, (number := number + skipped) << 16)
+                    break
+            number += 1
+
+def salvage_frames(plain: Path) -> None:  # as `decompress`, but it leaves out the frames that are damaged
+    with plain.open("rb") as file, mmap.mmap(file.fileno(), 0, access=mmap.ACCESS_READ) as pack:
+        count, magic = struct.unpack("<IxI", pack[-9:])
+        if magic != 0x8F92EAB1 or 8 * count + 9 > len(pack):
+            return
+        with plain.with_name("car").open("wb") as out:
+            for size, _ in struct.iter_unpack("<II", pack[-9 - 8 * count:-9]):
+                out.write(subprocess.run(["zstd", "-d", "-q"], input=pack.read(size), capture_output=True).stdout)
+    os.replace(out.name, plain)
+
+def decrypt(piece: Path, plain: Path, seed: bytes) -> Iterator[tuple[int, bytes, int, bytes]]:  # returns the blocks of `plain`
+    try:
+        with plain.with_name("age").open("wb") as outer:
+            outer.writelines(block for codec, _, _, block in car_blocks(piece) if codec == RAW)
+    except ValueError as damage:
+        failures.append(f"{str(piece)!r}: {damage}")
+        salvage_pack(piece, plain, hkdf(seed, "piece-identity"))
+        salvage_frames(plain)
+        return intact_blocks(plain)
     with open(outer.name, "rb") as file:
         if file.read(19) != b"age-encryption.org/":
             raise ValueError("It is not encrypted, so it has no name list. An IPFS tool reads it as a CAR.")
@@ -119,8 +177,11 @@ def index_piece(db: sqlite3.Connection, piece: Path, plain: Path, seed: bytes) -
     if age.returncode:
         raise ValueError(f"It did not open. Are the words right, and spelled out? {age.stderr.splitlines()[:1]}")
     decompress(plain)
+    return car_blocks(plain)
+
+def index_piece(db: sqlite3.Connection, piece: Path, plain: Path, seed: bytes) -> list[bytes]:  # returns its name list
     digests, block, text = [], b"", b""
-    for _, digest, start, block in car_blocks(plain):
+    for _, digest, start, block in decrypt(piece, plain, seed):
         db.execute("INSERT OR IGNORE INTO blocks VALUES (?, ?, ?, ?)", [digest, bytes(plain), start, len(block)])
         digests.append(digest)
     end = len(digests) - 1  # the last block is the directory, and the attachments precede it
@@ -232,6 +293,18 @@ def write_versions(db: sqlite3.Connection, out: Path, partial: Path) -> None:
         if len(failures) > known and failures[-1].endswith(MISSING):
             pruned.append(failures.pop().removesuffix(": " + MISSING))
 
+def joined(piece: Path, copy: Path) -> Path:  # on FAT32 a large piece goes on in NAME.part2 and so on
+    parts = list(itertools.takewhile(Path.exists, (Path(f"{piece}.part{number}") for number in itertools.count(2))))
+    if not parts:
+        return piece
+    shutil.rmtree(copy.parent, ignore_errors=True)
+    copy.parent.mkdir()
+    with copy.open("wb") as out:
+        for part in (piece, *parts):
+            with part.open("rb") as file:
+                shutil.copyfileobj(file, out)
+    return copy
+
 def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
     out.mkdir(0o700, exist_ok=True)
     with tempfile.TemporaryDirectory(dir=out) as work, closing(sqlite3.connect(Path(work, "index"))) as db:
@@ -245,7 +318,7 @@ def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
                                 PRIMARY KEY (top, path, old, epoch, revision, time DESC, cid))""")
         for number, piece in enumerate(pieces):
             with attempt(piece):
-                index_names(db, index_piece(db, piece, Path(work, str(number)), seed))
+                index_names(db, index_piece(db, joined(piece, Path(work, "joined", piece.name)), Path(work, str(number)), seed))
         # A list with all names of a content replaces those of older lists. A content with a path needs no name of its own.
         db.execute("""INSERT OR IGNORE INTO names SELECT top, path, old, l.epoch, l.revision, cid, time, headers
             FROM listed l JOIN newest ON id = parent
@@ -261,7 +334,7 @@ def rescue(pieces: list[Path], out: Path, seed: bytes) -> None:
             set_attributes(folder, mode, attributes)
 
 if __name__ == "__main__":
-    OF_SYSTEMS = re.compile(r"(^|/)(\._|\.DS_Store$|@eaDir/|Thumbs\.db$|desktop\.ini$)")  # macOS, a NAS and Windows add these
+    OF_SYSTEMS = re.compile(r"(^|/)(\._|\.DS_Store$|@eaDir/|Thumbs\.db$|desktop\.ini$)|\.part\d+$")  # macOS, a NAS and Windows add these
     found = sorted(path for path in Path(sys.argv[1]).rglob("*")
                    if path.is_file() and not OF_SYSTEMS.search(path.relative_to(sys.argv[1]).as_posix())) if len(sys.argv) == 3 else []
     if not found or any(Path(sys.argv[2]).glob("*")) or not shutil.which("age"):

@@ -21,7 +21,7 @@ install_browser() {
 
 install_test_tools() {
   install_browser
-  install_missing age zstd # they read what Weir encrypts and compresses, and the reverse
+  install_missing age zstd python3-cryptography # they read what Weir encrypts and compresses, and the reverse
   install_missing curl jq # the commands of the manual
   install_missing groff-base # renders the man pages
   install_missing exfat-fuse exfatprogs # a real disk without links, modes or case
