@@ -156,15 +156,20 @@ client::client(error failure) : impl_{std::make_unique<impl>()} {
   impl_->token = std::move(failure);
 }
 
+client::client(std::shared_ptr<local_api> local) : client{fail(errc::unsupported, "This needs a node.")} {
+  local_ = std::move(local);
+}
+
 client::~client() = default;
 
 client::client(const client& other)
     : client{other.base_, {}, std::string_view{other.root_}.substr(other.base_.size())} {
   impl_->token = other.impl_->token;
+  local_ = other.local_;
 }
 
 result<json::value> client::get(const std::string& path) {
-  return impl_->answer(impl_->request("GET", root_ + path), base_);
+  return local_ ? local_->get(path) : impl_->answer(impl_->request("GET", root_ + path), base_);
 }
 
 result<json::value> client::send(const std::string& verb, const std::string& path, const std::string& body) {
@@ -228,6 +233,8 @@ status client::download(const std::string& path, bytes body, const byte_sink& si
 }
 
 status client::download_from(const std::string& path, std::uint64_t offset, const byte_sink& sink) {
+  if (local_)
+    return local_->download(path, offset, sink);
   WEIR_CHECK(impl_->token);
   for (std::uint64_t done = offset;;) {
     const auto from = done;

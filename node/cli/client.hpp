@@ -33,12 +33,22 @@ using byte_sink = std::function<status(bytes_view)>;
 /// `event` and `data` of a server-sent event; false ends the stream.
 using event_sink = std::function<bool(const std::string& event, const std::string& data)>;
 
+/// Answers reads in this process, in place of a node. Thread-safe.
+class local_api {
+public:
+  virtual ~local_api() = default;
+  virtual result<json::value> get(const std::string& path) = 0;
+  virtual status download(const std::string& path, std::uint64_t offset, const byte_sink& sink) = 0;
+};
+
 class client {
 public:
   /// `api` is HOST:PORT or a URL; every path is below `below`.
   client(std::string api, std::string token, std::string_view below = "/api/v1");
   /// Fails every request with this error.
   explicit client(error failure);
+  /// Fails every request but `get`, `each` and the downloads of a path.
+  explicit client(std::shared_ptr<local_api> local);
   ~client();
   /// Another one to the same node, with connections of its own: for a call
   /// while a stream is open.
@@ -75,6 +85,7 @@ private:
   std::string base_;
   std::string root_; ///< base_ and what all paths are below
   std::unique_ptr<impl> impl_;
+  std::shared_ptr<local_api> local_;
 };
 
 } // namespace weir::cli

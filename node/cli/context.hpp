@@ -22,6 +22,7 @@ public:
   const std::string& argument(std::size_t i) const { return parsed_.arguments.at(i); }
   bool json() const { return json_; }
   client& node();
+  void use_node(std::shared_ptr<local_api> local) { client_ = std::make_unique<client>(std::move(local)); }
 
   /// A line on standard output, control characters escaped.
   void line(const std::string& text);

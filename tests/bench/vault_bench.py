@@ -8,6 +8,9 @@ night: the bytes of the files that a night with five edited files adds to the va
 recovered: the bytes that the first backup after a recovery and a restore adds, as a share of the vault.
 pruned: the vault's size after all those nights and `weir vault prune`, against restic's after `forget --prune`.
 Both keep only the last night.
+With --reads it measures only these two, in CPU time:
+one: `weir get --vault` of a small file on a new machine, against `restic dump --no-cache`.
+all: `weir get --vault`, against `restic restore`.
 The times are the medians of the runs, with a warm page cache. Exit status 1: a floor was missed.
 """
 import argparse
@@ -15,6 +18,7 @@ import json
 import os
 import pathlib
 import random
+import resource
 import shutil
 import statistics
 import subprocess
@@ -33,6 +37,7 @@ from support.values import MIB  # noqa: E402
 
 MAX_FILL_RATIO, MAX_RESTORE_RATIO, MAX_NIGHT_RATIO, NIGHT_ALLOWANCE = 1.5, 4, 2, 1.5e6
 MAX_SAFE_RATIO, MAX_PRUNED_RATIO, MAX_RECOVERED_SHARE = 1.5, 1.3, 0.02
+MAX_ONE_RATIO, MAX_ALL_RATIO = 3, 1.2
 EDITED_FILES, EDIT_SIZE = 5, 200
 Row = dict[str, object]
 
@@ -42,6 +47,20 @@ def seconds_of(work: Callable[..., object], *arguments: object) -> float:
     began = time.monotonic()
     work(*arguments)
     return time.monotonic() - began
+
+
+def cpu_seconds_of(work: Callable[..., object], *arguments: object, **options: object) -> float:
+    def used() -> float:
+        return sum(resource.getrusage(resource.RUSAGE_CHILDREN)[:2])
+    os.sync()
+    before = used()
+    work(*arguments, **options)
+    return used() - before
+
+
+def timed_row(row: str, measure: Callable[[], tuple[float, float]], limit: float, runs: int) -> Row:
+    ours, theirs = map(statistics.median, zip(*(measure() for _ in range(runs)), strict=True))
+    return {"row": row, "s": ours, "restic, s": theirs, "ratio": ours / theirs, "missed": ours > limit * theirs}
 
 
 def bytes_written(top: pathlib.Path, work: Callable[[], object]) -> int:
@@ -119,6 +138,25 @@ class Bench:
         shutil.rmtree(target)
         return ours, theirs
 
+    def time_one(self) -> tuple[float, float]:
+        small = sorted(path for path in self.source.rglob("*") if not path.is_symlink() and path.is_file() and path.stat().st_size < 9000)
+        path = small[len(small) // 2]
+        with computer(self.folder) as new:
+            ours = cpu_seconds_of(new.run, "get", f"{NAME}/{path.relative_to(self.source)}", "-o", "one", "--vault", self.vault,
+                                  typed=self.home.words)
+            check((new.home / "one").read_bytes() == path.read_bytes(), "the file differs")
+        return ours, cpu_seconds_of(self.restic, "--no-cache", "dump", "latest", path)
+
+    def time_all(self) -> tuple[float, float]:
+        target = self.folder / "restored"
+        with computer(self.folder) as new:
+            ours = cpu_seconds_of(new.run, "get", NAME, "-o", target, "--vault", self.vault, typed=self.home.words)
+        subprocess.run(["diff", "-rq", "--no-dereference", self.source, target], check=True)
+        shutil.rmtree(target)
+        theirs = cpu_seconds_of(self.restic, "restore", "latest", "--target", target)
+        shutil.rmtree(target)
+        return ours, theirs
+
     def nights(self, count: int) -> Iterator[tuple[int, int]]:
         draw = random.Random(1)
         files = sorted(path for path in self.source.rglob("*") if path.is_file() and not path.is_symlink())
@@ -137,10 +175,14 @@ class Bench:
         self.home.await_run(self.home.back_up(self.source))
         self.restic("init")
         self.restic("backup", self.source)
+        if options.reads:
+            self.home.node.stop()
+            yield timed_row("one", self.time_one, MAX_ONE_RATIO, options.runs)
+            yield timed_row("all", self.time_all, MAX_ALL_RATIO, options.runs)
+            return
         for row, measure, limit in (("safe", self.time_safe, MAX_SAFE_RATIO), ("fill", self.time_fill, MAX_FILL_RATIO),
                                     ("restore", self.time_restore, MAX_RESTORE_RATIO)):
-            ours, theirs = map(statistics.median, zip(*(measure() for _ in range(options.runs)), strict=True))
-            yield {"row": row, "s": ours, "restic, s": theirs, "ratio": ours / theirs, "missed": ours > limit * theirs}
+            yield timed_row(row, measure, limit, options.runs)
         ours, theirs = map(statistics.mean, zip(*self.nights(options.nights), strict=True))
         yield {"row": "night", "MB": ours / 1e6, "restic, MB": theirs / 1e6, "ratio": ours / theirs,
                "missed": ours > MAX_NIGHT_RATIO * theirs + NIGHT_ALLOWANCE}
@@ -157,6 +199,7 @@ def main() -> int:
     parser.add_argument("--size", type=int, default=408, metavar="MIB")
     parser.add_argument("--runs", type=int, default=3)
     parser.add_argument("--nights", type=int, default=30)
+    parser.add_argument("--reads", action="store_true")
     parser.add_argument("--json", action="store_true")
     options, has_missed = parser.parse_args(), False
     with scratch() as folder, other_disk() as disk, computer(folder) as home:

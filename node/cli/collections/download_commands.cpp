@@ -5,6 +5,7 @@
 #include "node/cli/collections/download_scope.hpp"
 #include "node/cli/collections/named_tree.hpp"
 #include "node/cli/datasets/dataset_tree.hpp"
+#include "node/cli/recovery/vault_api.hpp"
 #include "node/cli/store/add_tree.hpp"
 #include "node/cli/store/downloads/disk_probe.hpp"
 #include "node/cli/store/downloads/filtered_tree.hpp"
@@ -188,24 +189,25 @@ std::vector<command> download_commands() {
        rename_option,
        all_attributes_option});
   return {
-      {"get NAME[@TIME][/PATH]",
-       "Download a file or folder with its recorded modes, times and links, verifying every block.",
-       "photos@2026-03-01/2024/a.jpg -o a.jpg",
-       download_command::get,
-       {{"output", "OUT", "file or folder to write, or - for standard output; required without --home"},
-        home_option,
-        force_option,
-        continue_option,
-        rename_option,
-        exclude_option,
-        ignore_file_option,
-        all_attributes_option,
-        from_option}},
-      {"cat NAME[@TIME][/PATH]…",
-       "Print files to standard output, verifying every block.",
-       "photos/notes.txt",
-       download_command::cat,
-       {from_option}},
+      with_vault_option(
+          {"get NAME[@TIME][/PATH]",
+           "Download a file or folder with its recorded modes, times and links, verifying every block.",
+           "photos@2026-03-01/2024/a.jpg -o a.jpg",
+           download_command::get,
+           {{"output", "OUT", "file or folder to write, or - for standard output; required without --home"},
+            home_option,
+            force_option,
+            continue_option,
+            rename_option,
+            exclude_option,
+            ignore_file_option,
+            all_attributes_option,
+            from_option}}),
+      with_vault_option({"cat NAME[@TIME][/PATH]…",
+                         "Print files to standard output, verifying every block.",
+                         "photos/notes.txt",
+                         download_command::cat,
+                         {from_option}}),
       {"retrieve NAME[@TIME][/PATH]",
        "Download a file or folder into a folder, verifying every block. A data set can also be named by the /ipfs/ or "
        "/ipns/ link of its index or by a DNSLink domain, and can be read without a node.",

@@ -1,6 +1,7 @@
 // ls: the caller's contents, a folder of any kind of object, or its versions.
 #include "messages/types/times.hpp"
 #include "node/cli/collections/named_tree.hpp"
+#include "node/cli/recovery/vault_api.hpp"
 #include "node/cli/store/contents.hpp"
 #include "node/cli/store/downloads/node_trees.hpp"
 #include "node/cli/support/named_commands.hpp"
@@ -151,18 +152,42 @@ result<int> list_overview(context& c) {
   return list_own_contents(c, true);
 }
 
+/// The collections, and then the other contents.
+result<int> list_vault(context& c) {
+  std::vector<json::value> items;
+  const auto owner = c.given().get("owner");
+  for (const char* route : {"/collections", "/contents"})
+    WEIR_CHECK(c.node().each(route, {}, [&](const json::value& item) {
+      if (owner.empty() || item["owner"].text == owner)
+        items.push_back(item);
+      return true;
+    }));
+  const auto kind = [](const json::value& item) { return item.has("entries") ? "collection" : "content"; };
+  return print_items(c,
+                     {{"KIND", kind},
+                      {"SIZE", "{size:size}"},
+                      {"ADDED", "{created:minute}"},
+                      {"OWNER", "{owner}"},
+                      {"NAME", "{name}"}},
+                     items);
+}
+
 result<int> run(context& c) {
   const auto& given = c.given();
   const bool versions = given.has("versions");
-  const bool is_plain =
-      std::ranges::none_of(c.which().options, [&](const option& o) { return o.name != "owner" && given.has(o.name); });
+  const bool has_filter = std::ranges::any_of(c.which().options, [&](const option& o) {
+    return o.name != "versions" && o.name != "owner" && !o.name.starts_with("vault") && given.has(o.name);
+  });
+  const bool is_plain = !has_filter && !versions;
+  if (given.has("vault") && has_filter)
+    return fail(errc::usage, "The filter and sort options cannot be combined with --vault.");
+  if (given.arguments.empty() && is_plain && given.has("vault"))
+    return list_vault(c);
   if (given.arguments.empty() && is_plain && !c.json() && &c.out() == &std::cout && ::isatty(STDOUT_FILENO) == 1)
     return list_overview(c);
   if (given.arguments.empty())
     return versions ? fail(errc::usage, "--versions needs the name of a collection.") : list_own_contents(c);
-  if (std::ranges::any_of(c.which().options, [&](const option& o) {
-        return o.name != "versions" && o.name != "owner" && given.has(o.name);
-      }))
+  if (has_filter)
     return fail(errc::usage, "The filter and sort options cannot be combined with a name.");
   WEIR_TRY(auto name, resolve_name(c, c.argument(0), {.prefer = versions ? "collection" : ""}));
   if (name.kind == "collection")
@@ -175,18 +200,19 @@ result<int> run(context& c) {
 } // namespace list_command
 
 std::vector<command> list_commands() {
-  return {{"ls [NAME[@TIME][/PATH]]",
-           "List your contents, or a folder of a content, a collection or a data set.",
-           "photos/2024",
-           list_command::run,
-           {{"state", "STATE",
-             "filter by state: stored, in_bucket, packed, proposed, published, active, degraded, failed or removed"},
-            {"bucket", "BUCKET", "filter by bucket"},
-            {"search", "TEXT", "filter by a part of the name or of a path in a collection, or a CID prefix"},
-            {"sort", "ORDER", "newest first, largest first, or by name", false, {"created", "size", "name"}},
-            {"standalone", "", "leave out the contents that are part of a collection or a data set"},
-            {"all", "", "list every content on a terminal too, where a collection or data set is otherwise one row"},
-            {"versions", "", "list every kept version of the files at or below a path of a collection"}}}};
+  return {with_vault_option(
+      {"ls [NAME[@TIME][/PATH]]",
+       "List your contents, or a folder of a content, a collection or a data set.",
+       "photos/2024",
+       list_command::run,
+       {{"state", "STATE",
+         "filter by state: stored, in_bucket, packed, proposed, published, active, degraded, failed or removed"},
+        {"bucket", "BUCKET", "filter by bucket"},
+        {"search", "TEXT", "filter by a part of the name or of a path in a collection, or a CID prefix"},
+        {"sort", "ORDER", "newest first, largest first, or by name", false, {"created", "size", "name"}},
+        {"standalone", "", "leave out the contents that are part of a collection or a data set"},
+        {"all", "", "list every content on a terminal too, where a collection or data set is otherwise one row"},
+        {"versions", "", "list every kept version of the files at or below a path of a collection"}}})};
 }
 
 } // namespace weir::cli

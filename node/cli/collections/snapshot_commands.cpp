@@ -3,6 +3,7 @@
 #include "adapters/json/build.hpp"
 #include "messages/types/times.hpp"
 #include "node/cli/collections/run_headline.hpp"
+#include "node/cli/recovery/vault_api.hpp"
 #include "node/cli/support/api_command.hpp"
 #include "node/cli/support/mistakes.hpp"
 #include "node/cli/support/shared.hpp"
@@ -214,9 +215,10 @@ void print_last_runs(context& c, const json::value& runs) {
 }
 
 std::vector<command> snapshot_commands() {
-  return {{"snapshots COLLECTION",
-           "List the runs of `weir sync` and of folder jobs, each with the NAME that `weir get` takes for it.",
-           "photos", snapshot_command::list_runs},
+  return {with_vault_option(
+              {"snapshots COLLECTION",
+               "List the runs of `weir sync` and of folder jobs, each with the NAME that `weir get` takes for it.",
+               "photos", snapshot_command::list_runs}),
           {"diff OLD NEW", "List the files that differ between two states of a collection. Each is NAME[@TIME][/PATH].",
            "photos@2026-11-01 photos", snapshot_command::diff}};
 }

@@ -111,10 +111,10 @@ void show_verdict(const assessment& safety, collection_entry_view& view) {
   view.kept_until = safety.dates.kept_until;
 }
 
-result<collection_entry_view> assessed_version(const records::reader& state, assessor& judge,
+result<collection_entry_view> assessed_version(const context& c, const records::reader& state, assessor& judge,
                                                const collections::found_version& version) {
   auto view = collections::view_of(version);
-  if (version.delete_marker)
+  if (version.delete_marker || c.node->vault)
     return view;
   WEIR_TRY(const auto record, content_of_entry(state, version.entry.content));
   WEIR_TRY(const auto safety, judge(record));
@@ -124,11 +124,11 @@ result<collection_entry_view> assessed_version(const records::reader& state, ass
   return view;
 }
 
-result<page<collection_entry_view>> assessed_page(const records::reader& state, assessor& judge,
+result<page<collection_entry_view>> assessed_page(const context& c, const records::reader& state, assessor& judge,
                                                   const collections::version_listing& found) {
   page<collection_entry_view> out{{}, found.next, state.at()};
   for (const auto& version : found.versions) {
-    WEIR_TRY(out.items.emplace_back(), assessed_version(state, judge, version));
+    WEIR_TRY(out.items.emplace_back(), assessed_version(c, state, judge, version));
   }
   for (const auto& folder : found.folders) {
     auto& item = out.items.emplace_back();

@@ -20,11 +20,11 @@ task<assessed_collection> get_assessed_collection(const context& c, const collec
 task<page<assessed_collection>> list_assessed_collections(const context& c, const collection_ops::list_request& q);
 
 void show_verdict(const assessment& safety, collection_entry_view& view);
-/// Returns the view of a file with the verdict of its content.
-result<collection_entry_view> assessed_version(const records::reader& state, assessor& judge,
+/// Returns the view of a file with the verdict of its content. A vault that is read without a node gives none.
+result<collection_entry_view> assessed_version(const context& c, const records::reader& state, assessor& judge,
                                                const collections::found_version& version);
 /// The files and folders of a listing, in the order of their paths.
-result<page<collection_entry_view>> assessed_page(const records::reader& state, assessor& judge,
+result<page<collection_entry_view>> assessed_page(const context& c, const records::reader& state, assessor& judge,
                                                   const collections::version_listing& found);
 
 struct folder_summary {

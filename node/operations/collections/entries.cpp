@@ -26,7 +26,7 @@ result<page<collection_entry_view>> read_entries(const context& c, const list_re
                                       q.search};
   WEIR_TRY(const auto found, collections::list_files(*r, parent.id, query, q.as_of));
   assessor judge{*r, evidence_for(c)};
-  WEIR_TRY(auto out, assessed_page(*r, judge, found));
+  WEIR_TRY(auto out, assessed_page(c, *r, judge, found));
   for (auto& item : out.items) {
     if (!q.totals || item.type != "folder")
       continue;
@@ -48,7 +48,7 @@ result<collection_entry_view> get(const context& c, const collections::version_s
   WEIR_TRY(const auto parent, find_collection(c.who, *r, q.id));
   WEIR_TRY(const auto found, collections::select_version(*r, parent.id, q.path, q.version, q.as_of));
   assessor judge{*r, evidence_for(c)};
-  return assessed_version(*r, judge, found);
+  return assessed_version(c, *r, judge, found);
 }
 
 operations table() {

@@ -37,7 +37,7 @@ result<page<collection_entry_view>> read_versions(const context& c, const list_r
                                          q.latest};
   WEIR_TRY(const auto found, collections::list_versions(*r, parent.id, query));
   assessor judge{*r, evidence_for(c)};
-  WEIR_TRY(auto out, assessed_page(*r, judge, found));
+  WEIR_TRY(auto out, assessed_page(c, *r, judge, found));
   out.next = found.next.empty() ? std::string{} : found.next_version + "/" + found.next;
   return out;
 }
@@ -78,7 +78,7 @@ result<page<found_path>> read_matches(const context& c, const find_request& q) {
   assessor judge{*r, evidence_for(c)};
   page<found_path> out{{}, matches.next, r->at()};
   for (const auto& match : matches.found) {
-    WEIR_TRY(auto file, assessed_version(*r, judge, match.file));
+    WEIR_TRY(auto file, assessed_version(c, *r, judge, match.file));
     file.path = match.path;
     const char* state = match.is_present ? "present" : match.renamed_to.empty() ? "deleted" : "renamed";
     out.items.push_back({std::move(file), parent.name, state, match.renamed_to, match.removed});

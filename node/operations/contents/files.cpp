@@ -137,41 +137,6 @@ void entry_view::describe(schema::builder& f) {
 
 namespace file_ops {
 
-struct list_request : file_request {
-  page_request page;
-  void describe(schema::builder& f) {
-    file_request::describe(f);
-    page.describe(f, false);
-  }
-};
-
-struct listed_entry : entry_view {
-  file_attributes attributes;
-  void describe(schema::builder& f) {
-    entry_view::describe(f);
-    f.named("Entry");
-    f("mode", attributes.mode);
-    f("mtime", attributes.modified);
-  }
-};
-
-struct listing {
-  directory_entry self;
-  file_attributes attributes;
-  std::vector<listed_entry> entries;
-  std::string next, encoded_next;
-  void describe(schema::builder& f) {
-    f.named("Listing");
-    f("name", self.name);
-    f("type", self.type);
-    f("mode", attributes.mode);
-    f("mtime", attributes.modified);
-    f("entries", entries, "The entries of a folder; for a file, the file itself.");
-    f("next", next).nullable();
-    f("encodedNext", encoded_next).omit_empty();
-  }
-};
-
 task<listing> list(const context& c, const list_request& q) {
   WEIR_AWAIT(const auto at, open_path(c, q));
   const open_ticket open{*c.node, at.ticket};

@@ -6,7 +6,8 @@
 
 namespace weir::schema {
 WEIR_SCHEMA_TYPE(directory_entry::kind)
-}
+void describe(builder& f, file_time& t);
+} // namespace weir::schema
 
 namespace weir::api {
 
@@ -84,6 +85,41 @@ struct search_result {
 task<search_result> search_names(const context& c, const search_request& q);
 
 namespace file_ops {
+
+struct list_request : file_request {
+  page_request page;
+  void describe(schema::builder& f) {
+    file_request::describe(f);
+    page.describe(f, false);
+  }
+};
+
+struct listed_entry : entry_view {
+  file_attributes attributes;
+  void describe(schema::builder& f) {
+    entry_view::describe(f);
+    f.named("Entry");
+    f("mode", attributes.mode);
+    f("mtime", attributes.modified);
+  }
+};
+
+struct listing {
+  directory_entry self;
+  file_attributes attributes;
+  std::vector<listed_entry> entries;
+  std::string next, encoded_next;
+  void describe(schema::builder& f) {
+    f.named("Listing");
+    f("name", self.name);
+    f("type", self.type);
+    f("mode", attributes.mode);
+    f("mtime", attributes.modified);
+    f("entries", entries, "The entries of a folder; for a file, the file itself.");
+    f("next", next).nullable();
+    f("encodedNext", encoded_next).omit_empty();
+  }
+};
 
 struct dag_size {
   directory_entry root;

@@ -1,8 +1,13 @@
 #include "node/operations/core/context.hpp"
 
 #include "actors/model/credentials/credentials.hpp"
+#include "actors/recovery/browse/vault_reader.hpp"
 
 namespace weir::api {
+
+snapshot services::newest() const {
+  return vault ? vault->records() : commits.records->snapshot();
+}
 
 result<snapshot> context::view(const std::optional<revision>& at) const {
   return at ? node->commits.records->view_at(*at) : newest();

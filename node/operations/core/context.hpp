@@ -52,11 +52,20 @@ struct context {
   /// Runs `work` on the pool. It must capture by value, and use only the first half of `services`.
   template <class Work>
   task<task_value<std::invoke_result_t<Work&>>> run_blocking(pool_lane lane, Work work) const {
+    if (node->vault)
+      return run_now(work);
     WEIR_CHECK(check_running());
     return node->actors.pool->run(self, {lane, who.owner, cancelled}, std::move(work));
   }
 
 private:
+  template <class Work>
+  static task<task_value<std::invoke_result_t<Work&>>> run_now(Work& work) {
+    if constexpr (std::is_same_v<std::invoke_result_t<Work&>, status>)
+      return to_result(work());
+    else
+      return work();
+  }
   status check_running() const;
   status check_can_ask() const;
 };

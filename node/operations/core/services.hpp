@@ -25,6 +25,9 @@ class client;
 namespace weir::health {
 class summary_cache;
 }
+namespace weir::recovery {
+class vault_reader;
+}
 namespace weir::ffs {
 class deal_feed;
 }
@@ -98,6 +101,8 @@ struct services {
   std::shared_ptr<cluster::cluster_context> cluster;
   std::shared_ptr<member_services> members;       ///< membership, and forwarding to the leader
   std::shared_ptr<cluster_services> cluster_pins; ///< pins and replicas
+  /// Set only where a command reads a vault without a node. Apart from the clocks, all other members are then empty.
+  std::shared_ptr<recovery::vault_reader> vault;
 
   // These belong to the HTTP thread.
   caf::event_based_actor* self = nullptr; ///< sends that thread's requests to actors
@@ -110,7 +115,7 @@ struct services {
   /// Time until the response's head, by method and route pattern.
   std::map<std::pair<std::string, std::string>, latency_histogram> request_latency;
 
-  snapshot newest() const { return commits.records->snapshot(); }
+  snapshot newest() const;
   bool has_network() const { return options.devnet || !options.chain.empty(); }
 };
 

@@ -86,6 +86,8 @@ result<name_candidates> candidate_search::by_cid(const cid& root) const {
     WEIR_TRY(found, ffs_entry_of(version));
     if (!found.empty())
       return found;
+    if (c_.node->vault) // it has no pins
+      continue;
     WEIR_TRY(const auto pinned, find_pin(*c_.node->commits.records, pins_as(c_.who.owner), version));
     if (pinned)
       return name_candidates{pin_candidate(*pinned)};
@@ -109,10 +111,11 @@ result<name_candidates> candidate_search::ffs_entry_of(const cid& root) const {
 
 result<name_candidates> candidate_search::by_name(const std::string& name) const {
   name_candidates found;
-  WEIR_CHECK(add_named_contents(name, found));
+  WEIR_TRY(const auto named, collections::find_by_name(state_, owner_, name));
+  if (!named || !c_.node->vault) // a vault's reader would first have to index all contents
+    WEIR_CHECK(add_named_contents(name, found));
   if (found.empty())
     WEIR_CHECK(add_pins([&](const pin& p) { return p.name == name; }, found));
-  WEIR_TRY(const auto named, collections::find_by_name(state_, owner_, name));
   WEIR_TRY(const bool is_reached, named && !foreign_ ? reaches(*named) : result<bool>{false});
   if (is_reached)
     found.push_back(collection_candidate(*named));
@@ -191,7 +194,7 @@ status candidate_search::add_contents_by_cid_prefix(const std::string& prefix, n
 }
 
 status candidate_search::add_pins(const std::function<bool(const pin&)>& matches, name_candidates& found) const {
-  if (foreign_ ? !c_.who.admin : !c_.who.sees(owner_))
+  if (c_.node->vault || (foreign_ ? !c_.who.admin : !c_.who.sees(owner_)))
     return {};
   list_pins wanted{foreign_ ? owner_id{} : pins_as(owner_), {}, {}, 1000};
   while (found.size() < max_prefix_matches) {

@@ -4,6 +4,7 @@
 #include "actors/datasets/dataset_requests.hpp"
 #include "actors/model/credentials/grants.hpp"
 #include "actors/model/datasets/dataset_cleanup.hpp"
+#include "actors/recovery/browse/vault_reader.hpp"
 #include "actors/recovery/runs/whole_runs.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/times.hpp"
@@ -262,7 +263,8 @@ private:
 
   result<resolved_name> choose_whole_run(resolved_name resolved, const name_reading& reading) const {
     const collection_id id{resolved.id};
-    WEIR_TRY(const auto whole, recovery::find_whole_run(state_, id, resolved.path));
+    WEIR_TRY(const auto whole, c_.node->vault ? c_.node->vault->find_whole_run(id, resolved.path)
+                                              : recovery::find_whole_run(state_, id, resolved.path));
     if (!whole.run)
       return fail(errc::not_found,
                   "No run of this collection is whole. `weir get " + reading.name
