@@ -129,6 +129,43 @@ status check_no_overlap(const records::reader& r, const collection_id& id, const
   return {};
 }
 
+/// A download must be able to write the path. Only S3 keys and uploads may clash.
+status check_fits_tree(const records::reader& r, const collection_id& id, const std::string& path) {
+  for (std::size_t start = 0; start < path.size();) {
+    const auto end = std::min(path.find('/', start), path.size());
+    if (const auto name = path.substr(start, end - start); name.empty() || name == "." || name == "..")
+      return fail(errc::invalid_path, "A name in the new path must not be empty, `.` or `..`.", path);
+    if (end == path.size()) {
+      WEIR_TRY(const auto below, list(r, id, {path + "/", {}, {}, 1}));
+      return below.entries.empty() ? status{}
+                                   : fail(errc::already_exists,
+                                          "A folder has this path. End it with a slash to put the file there.", path);
+    }
+    WEIR_TRY(const auto file, r.find<collection_entry>({id, path.substr(0, end)}));
+    if (file)
+      return fail(errc::already_exists, "A file has the name of a folder in the new path.", file->value.path);
+    start = end + 1;
+  }
+  return {};
+}
+
+/// Checks the whole move of a folder before its first step.
+status check_folder_fits(const records::reader& r, const collection_id& source, const std::string& from,
+                         const collection_id& target, const std::string& to) {
+  WEIR_CHECK(check_fits_tree(r, target, to));
+  WEIR_TRY(const auto present, list(r, target, {to, {}, {}, 1}));
+  list_query query{from, {}, {}};
+  for (bool more = !present.entries.empty(); more; more = !query.after.empty()) {
+    WEIR_TRY(const auto page, list(r, source, query));
+    for (const auto& entry : page.entries)
+      if (const auto fits = check_fits_tree(r, target, to + entry.path.substr(from.size()));
+          !fits && fits.error().code != errc::invalid_path) // the entry has had that name before
+        return fits;
+    query.after = page.next;
+  }
+  return {};
+}
+
 template <class Request>
 task<changed_entries> on_relocate(const request_context& c, const Request& q) {
   const auto r = c.newest();
@@ -142,7 +179,9 @@ task<changed_entries> on_relocate(const request_context& c, const Request& q) {
     WEIR_CHECK(check_no_overlap(*r, source.id, from, to));
   if (source.id == target.id && from == to)
     return fail(errc::invalid_argument, "The new path is the same as the old one.", to);
-  auto apply = [from, to, into = target.id, owner = source.owner,
+  if (q.recursive)
+    WEIR_CHECK(check_folder_fits(*r, source.id, from, target.id, to));
+  auto apply = [from, to, into = target.id, owner = source.owner, is_one = !q.recursive,
                 absent = !q.overwrite](const records::reader& state, const collection_entry& entry,
                                        const change_time& when) -> result<transaction_builder> {
     auto moved = entry;
@@ -158,6 +197,8 @@ task<changed_entries> on_relocate(const request_context& c, const Request& q) {
       WEIR_CHECK(change.remove(false, into == entry.collection));
       WEIR_CHECK(batch.add(std::move(change).finish()));
     }
+    if (is_one)
+      WEIR_CHECK(check_fits_tree(batch, into, moved.path));
     return std::move(batch).take();
   };
   return q.recursive ? change_folder(c, source.id, from, apply) : change_one(c, source.id, from, apply);

@@ -1,11 +1,13 @@
 #include "actors/collections/path_removal.hpp"
 
 #include "actors/collections/collection_service.hpp"
+#include "actors/collections/sync_runs.hpp"
 #include "actors/collections/version_changes.hpp"
 #include "actors/model/gate/release_gate.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
 
 #include <algorithm>
+#include <deque>
 
 namespace weir::collections {
 
@@ -82,11 +84,45 @@ result<forgotten_paths> survey(const records::reader& state, const selection& wh
   return found;
 }
 
-/// Removes up to `room` versions of a path, and reduces `room`. The current one goes last, so that no other takes its
-/// place. Returns whether the path is done.
+/// A run stays whole without what was removed on purpose, so its totals lose that too.
+class lowered_runs {
+public:
+  explicit lowered_runs(std::vector<sync_run> runs) : runs_{std::move(runs)} {}
+
+  void subtract(const found_version& version) {
+    const auto& entry = version.entry;
+    for (auto& run : runs_) {
+      if (version.delete_marker || !run.has_totals || run.ended < entry.modified
+          || (!version.is_current() && version.replaced <= run.ended))
+        continue;
+      run.entries -= std::min<std::uint64_t>(run.entries, 1);
+      run.size -= std::min(run.size, entry.size);
+    }
+  }
+
+  status write(records::transaction_batch& batch) const {
+    transaction_builder t;
+    for (const auto& run : runs_) {
+      WEIR_TRY(const auto before, batch.get<sync_run>({run.collection, ~run.number}));
+      auto after = before.value;
+      after.entries = run.entries;
+      after.size = run.size;
+      if (after.entries != before.value.entries)
+        t.update(before, after);
+    }
+    batch.add(std::move(t));
+    return {};
+  }
+
+private:
+  std::vector<sync_run> runs_;
+};
+
+/// Removes up to `room` versions of a path, and reduces `room`. The oldest go first and the current one last, so that
+/// no other takes the place of one. Returns whether the path is done.
 result<bool> remove_versions(records::transaction_batch& batch, const selection& what, const std::string& path,
-                             const change_time& when, std::size_t& room) {
-  std::vector<found_version> old;
+                             const change_time& when, std::size_t& room, lowered_runs& runs) {
+  std::deque<found_version> old;
   std::optional<found_version> current;
   bool keeps_others = false;
   WEIR_CHECK(each_version(batch, what.collection, path, [&](found_version version) {
@@ -96,14 +132,20 @@ result<bool> remove_versions(records::transaction_batch& batch, const selection&
       current = std::move(version);
     else
       old.push_back({std::move(version), false});
-    return old.size() < room;
+    if (old.size() > room)
+      old.pop_front();
+    return true;
   }));
-  for (const auto& version : old)
+  for (const auto& version : old) {
     WEIR_CHECK(batch.add(remove_unwanted_version(batch, version, when)));
+    runs.subtract(version);
+  }
   room -= old.size();
   if (room == 0 || !current)
     return room > 0;
   --room;
+  if (!keeps_others)
+    runs.subtract(*current);
   // In front of versions that stay, it first becomes an old version behind a delete marker.
   WEIR_CHECK(batch.add(keeps_others ? remove_entry(batch, what.collection, path, false, when)
                                     : remove_unwanted_version(batch, *current, when)));
@@ -115,13 +157,16 @@ result<transaction_builder> remove_step(const records::reader& state, const sele
                                         const change_time& when, std::string& next) {
   records::transaction_batch batch{state};
   std::size_t room = versions_per_step;
+  WEIR_TRY(auto all_runs, runs_of(state, what.collection));
+  lowered_runs runs{std::move(all_runs)};
   next.clear();
   WEIR_CHECK(what.each_path(state, first, [&](const std::string& path) -> result<bool> {
-    WEIR_TRY(const bool is_done, room > 0 ? remove_versions(batch, what, path, when, room) : result<bool>{false});
+    WEIR_TRY(const bool is_done, room > 0 ? remove_versions(batch, what, path, when, room, runs) : result<bool>{false});
     if (!is_done)
       next = path;
     return is_done;
   }));
+  WEIR_CHECK(runs.write(batch));
   return std::move(batch).take();
 }
 
