@@ -33,11 +33,15 @@ std::string free_job_name(const std::vector<queue_job>& jobs, const std::string&
   return name;
 }
 
+bool is_same_folder(const std::string& source, const put_backup_request& q) {
+  return source == q.source || source == q.resolved || std::ranges::contains(q.aliases, source);
+}
+
 /// The job that the request changes, or a new one.
 result<queue_job> find_backup(const records::reader& state, const put_backup_request& q, const std::string& member) {
   WEIR_TRY(const auto jobs, list_jobs(state, node_owner));
   const auto has_source = [&](const queue_job& job) {
-    return job.settings.kind == "folder" && job.settings.source == q.source && member_of(job) == member;
+    return job.settings.kind == "folder" && is_same_folder(job.settings.source, q) && member_of(job) == member;
   };
   const auto earlier =
       std::ranges::find_if(jobs, [&](const auto& job) { return has_source(job) && job.settings.no_watch; });
@@ -47,13 +51,15 @@ result<queue_job> find_backup(const records::reader& state, const put_backup_req
       continue;
     if (plain_origin(job) == "config")
       return fail(errc::precondition, "The job is declared in the configuration. Change it there.", job.name);
-    if (!has_source(job) && job.paused && q.name.empty()) // as after a recovery on another machine
+    const bool may_move = job.paused || job.settings.is_backup();
+    if (!has_source(job) && may_move && q.name.empty())
       return fail(
           errc::already_exists,
-          "The paused job " + job.name + " has stored " + job.settings.source
+          (job.paused ? "The paused job " : "The job ") + job.name + (job.paused ? " has stored " : " stores ")
+              + job.settings.source
               + " in this collection. Give its name to continue that backup from this folder, or give another name.",
           target);
-    if (!has_source(job) && !job.paused)
+    if (!has_source(job) && !may_move)
       return fail(errc::already_exists,
                   "The job " + job.name + " stores " + job.settings.source
                       + " in this collection. Give another name, or remove that job with `weir queue rm " + job.name
@@ -65,10 +71,10 @@ result<queue_job> find_backup(const records::reader& state, const put_backup_req
 }
 
 /// A backup deletes what its folder lacks, so it takes over other files only if the caller has named their collection.
-status check_default_name(const records::reader& state, const collection& target, const std::string& source) {
+status check_default_name(const records::reader& state, const collection& target, const put_backup_request& q) {
   WEIR_TRY(const auto runs, collections::runs_of(state, target.id));
   if (target.entries == 0
-      || (!runs.empty() && runs.front().origin.source == source && runs.front().origin.folder.empty()))
+      || (!runs.empty() && is_same_folder(runs.front().origin.source, q) && runs.front().origin.folder.empty()))
     return {};
   return fail(errc::already_exists,
               "A collection of this name has files from another source. Give another name, or pass --allow-deletions "
@@ -98,20 +104,26 @@ result<queue_job> changed_backup(const records::reader& state, queue_job job, co
   auto& s = job.settings;
   WEIR_TRY(const auto known, collections::find_by_name(state, node_owner, s.target));
   if (known && q.name.empty() && s.source.empty() && !q.allow_deletions)
-    WEIR_CHECK(check_default_name(state, *known, q.source));
-  if (s.source != q.source)
-    for (auto& pattern : s.exclude)
-      pattern = moved_pattern(pattern, s.source, q.source);
+    WEIR_CHECK(check_default_name(state, *known, q));
+  // Only a path with a link, or the backup's name, replaces a link that leads to this folder now.
+  const bool keeps_source = q.name.empty() && q.source == q.resolved && is_same_folder(s.source, q);
+  const auto source = keeps_source ? s.source : q.source;
+  for (auto& pattern : s.exclude)
+    pattern = moved_pattern(pattern, s.source, q.source);
   job.origin = member.empty() ? "api" : "api@" + member;
   job.by_operator = true;
-  job.forces_deletions = q.allow_deletions || (job.forces_deletions && s.source == q.source);
+  job.forces_deletions = q.allow_deletions || q.allow_empty || (job.forces_deletions && s.source == source);
+  s.allow_empty = q.allow_empty || (s.allow_empty && s.source == source);
   s.kind = "folder";
-  s.source = q.source;
+  s.source = source;
   s.every = seconds_per_day;
   s.at = q.at.empty() ? s.at : q.at;
   s.on.clear();
   s.exclude = q.exclude.value_or(s.exclude);
   WEIR_CHECK(edit_saved_patterns(s.exclude, q.remove_exclude, q.add_exclude));
+  for (auto& pattern : s.exclude)
+    pattern = moved_pattern(pattern, q.source, source);
+  s.ignore_ctime = q.ignore_ctime.value_or(s.ignore_ctime);
   s.delete_excluded = q.delete_excluded.value_or(s.delete_excluded);
   s.deletes = s.exclude_caches = s.one_file_system = s.no_watch = true;
   WEIR_CHECK(check_folder_target(state, job));
@@ -139,12 +151,13 @@ task<job_view> put(const request_context& c, const put_backup_request& q) {
   return c.commit<job_view>(build, {.patient = false});
 }
 
-/// A paused mirror continues, as after a recovery, unless most of its files have not been restored.
+/// A mirror that was paused, as after a recovery, or that moves continues unless its folder lacks most of its files.
 result<std::uint64_t> check_first_deletions(const records::reader& state, const put_backup_request& q,
                                             const queue_job& before, const queue_job& job) {
   WEIR_TRY(const auto known, collections::find_by_name(state, node_owner, job.settings.target));
   const bool has_mirrored = before.settings.deletes;
-  if (!known || q.allow_deletions || (has_mirrored && !before.paused))
+  if (!known || q.allow_deletions || q.allow_empty
+      || (has_mirrored && !before.paused && is_same_folder(before.settings.source, q)))
     return std::uint64_t{0};
   WEIR_TRY(const auto missing, find_missing_files(state, known->id, job.settings));
   if (missing.count <= (has_mirrored ? missing.stored / 2 : 0))
@@ -172,13 +185,18 @@ result<backup_preview> preview_backup(const records::reader& state, const put_ba
     if (std::ranges::count(s.exclude, moved_pattern(pattern, before.settings.source, s.source)) == 0
         && std::ranges::count(s.exclude, pattern) == 0)
       found.dropped.push_back(pattern);
+  found.moved_from = backup_rules::is_same_folder(before.settings.source, q) ? "" : before.settings.source;
   WEIR_TRY(found.missing, backup_rules::check_first_deletions(state, q, before, found.job));
   return found;
 }
 
 void backup_settings::describe(schema::builder& f) {
-  f("source", source, "The folder of the node's machine: an absolute path, or one that starts with ~.").required();
-  f("name", name, "The collection. The default is the folder's name, or `home` for a home folder.");
+  f("source", source,
+    "The folder of the node's machine: an absolute path, or one that starts with ~. Each run follows its links.")
+      .required();
+  f("name", name,
+    "The collection. The default is the folder's name, or `home` for a home folder. The name of a backup moves it to "
+    "this folder.");
   f("at", at, "The time of the daily run as HH:MM, in the node's time zone. The default is a day after the last run.");
   f("exclude", exclude,
     "The patterns of paths to leave out, as for `weir sync`. They replace the saved ones. `#ignore-file:PATH` stands "
@@ -190,6 +208,8 @@ void backup_settings::describe(schema::builder& f) {
   f("expectEvery", expect_every, collections::expect_every_help);
   f("addExclude", add_exclude, "Patterns to append to the saved ones.");
   f("removeExclude", remove_exclude, "Saved patterns or ignore files to remove.");
+  f("allowEmpty", allow_empty, "Let the next run mirror folders that have no files left. It implies `allowDeletions`.");
+  f("ignoreCtime", ignore_ctime, "Trust size and modification time, where change times are not stable.");
   f("dryRun", dry_run, "Return the job as it would be, and change nothing.");
 }
 

@@ -15,15 +15,16 @@ namespace {
 
 constexpr std::size_t max_planned_files = 20'000, max_message_notes_bytes = 4096;
 
-result<folder_sync::sync_options> sync_options_of(const queue_job& job) {
+result<folder_sync::sync_options> sync_options_of(const queue_job& job, const std::string& folder) {
   const auto& s = job.settings;
-  folder_sync::sync_options options{.plan = {.source = s.source,
+  folder_sync::sync_options options{.plan = {.source = folder,
                                              .deletes = s.deletes,
                                              .allow_empty = s.allow_empty,
                                              .deletes_excluded = s.delete_excluded,
                                              .replaces_folders = true,
+                                             .ignore_ctime = s.ignore_ctime,
                                              .limits = {s.exclude_caches, s.one_file_system}},
-                                    .is_backup = s.no_watch && s.deletes,
+                                    .is_backup = s.is_backup(),
                                     .force = job.forces_deletions,
                                     .max_planned = max_planned_files};
   WEIR_CHECK(add_saved_patterns(options.plan.excluded, s.exclude, s.source));
@@ -31,8 +32,7 @@ result<folder_sync::sync_options> sync_options_of(const queue_job& job) {
 }
 
 /// An error that names the folder itself says that it is gone, unreadable or empty, as without its disk.
-void finish_folder_run(job_run& run, const result<std::string>& outcome) {
-  const auto& source = run.job.settings.source;
+void finish_folder_run(job_run& run, const std::string& source, const result<std::string>& outcome) {
   run.failure.lacks_source |=
       !outcome && (outcome.error().value == source || outcome.error().value == datasets::printable_path(source));
   run.finish(outcome);
@@ -94,18 +94,29 @@ status run_folder(job_run& run) {
   if (!run.services.objects)
     return fail(errc::unsupported, "This kind of job needs a node with the API role.");
   run.on_exit = [&run] { run.d.job_progress->erase(run.job.owner, run.job.name); };
-  collection made{collection_id{run.d.world.uuid()}, run.job.owner, run.job.settings.target};
-  made.created = run.d.world.wall();
-  auto create = [made, job = run.job](const records::reader& newest) -> result<transaction_builder> {
-    WEIR_CHECK(check_folder_target(newest, job));
-    WEIR_TRY(const auto known, collections::find_by_name(newest, made.owner, made.name));
-    return known ? transaction_builder{} : collections::create_collection(newest, made, false);
+  // The collection may have been renamed or deleted since the run was started, and the job with it.
+  const auto find_target = [&run](const records::reader& state) -> result<std::optional<collection>> {
+    WEIR_TRY(const auto job, find_job(state, {run.job.owner, run.job.name}));
+    run.job.settings.target =
+        job.settings.source == run.job.settings.source ? job.settings.target : run.job.settings.target;
+    return collections::find_by_name(state, job.owner, run.job.settings.target);
   };
-  run.commit(create, [&run, made]() -> status {
-    WEIR_TRY(const auto into, collections::find_by_name(*run.d.look(), made.owner, made.name));
-    WEIR_TRY(auto options, sync_options_of(run.job));
-    const auto job = std::make_shared<folder_job>(run, into.value_or(made), std::move(options));
-    job->run().then([&run, job](const result<std::string>& outcome) { finish_folder_run(run, outcome); });
+  auto create = [&run, find_target, id = collection_id{run.d.world.uuid()},
+                 now = run.d.world.wall()](const records::reader& newest) -> result<transaction_builder> {
+    WEIR_TRY(const auto known, find_target(newest));
+    WEIR_CHECK(check_folder_target(newest, run.job));
+    return known ? transaction_builder{}
+                 : collections::create_collection(newest, {id, run.job.owner, run.job.settings.target, {}, now}, false);
+  };
+  run.commit(create, [&run, find_target]() -> status {
+    WEIR_TRY(const auto into, find_target(*run.d.look()));
+    if (!into)
+      return fail(errc::not_found, "The collection was deleted.", run.job.settings.target);
+    const auto folder = resolved_source(run.job.settings.source);
+    WEIR_TRY(auto options, sync_options_of(run.job, folder));
+    const auto job = std::make_shared<folder_job>(run, *into, std::move(options));
+    job->run().then(
+        [&run, job, folder](const result<std::string>& outcome) { finish_folder_run(run, folder, outcome); });
     return {};
   });
   return {};

@@ -1,6 +1,7 @@
 #include "actors/backup/folder_watcher.hpp"
 
 #include "messages/support/log.hpp"
+#include "storage/import/folder_walker.hpp"
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/vault/vault_store.hpp"
 
@@ -103,7 +104,8 @@ std::optional<folder_watcher::clock::time_point> folder_watcher::watch_tree() {
     if (!is_skipped_mount && (at->is_symlink(ignored) || !at->is_directory(ignored))) {
       if (const auto left = time_to_settle(at->path()); left.count() > 0)
         settled = std::min(settled.value_or(clock::time_point::max()), clock::now() + left);
-    } else if (is_skipped_mount || is_data_folder(at->path().string()) || vaults::is_vault_folder(at->path().string())
+    } else if (is_skipped_mount || why_unstored(at->path().string(), AT_FDCWD)
+               || vaults::is_vault_folder(at->path().string())
                || (limits_.exclude_caches && folder_sync::is_cache_folder(at->path().string()))) {
       at.disable_recursion_pending();
     } else {

@@ -44,19 +44,19 @@ collections::object_metadata metadata_of_file(const folder_sync::planned_file& f
   return {f.content_type, f.mtime, {}, {f.mode, f.kind == folder_sync::file_kind::link}, f.change_stamp, f.attributes};
 }
 
-sync_origin origin_of_folder(const std::string& source) {
+/// A backup stays the same source wherever its links lead.
+sync_origin origin_of_job(const job_settings& s) {
   utsname machine{};
   ::uname(&machine);
-  std::error_code failed;
-  const auto resolved = std::filesystem::canonical(source, failed);
-  return {machine.nodename, failed ? source : resolved.string(), {}};
+  return {machine.nodename, s.is_backup() ? s.source : resolved_source(s.source), {}};
 }
 
 } // namespace
 
 local_sink::local_sink(job_run& run, collection into)
-    : run_{run}, into_{std::move(into)}, origin_{origin_of_folder(run.job.settings.source)},
-      entries_{[&run] { return run.d.look(); }, into_.id} {}
+    : run_{run}, into_{std::move(into)}, origin_{origin_of_job(run.job.settings)}, entries_{
+                                                                                       [&run] { return run.d.look(); },
+                                                                                       into_.id} {}
 
 template <class Request>
 task<typename Request::response> local_sink::ask(Request request) const {
@@ -176,7 +176,7 @@ task<std::vector<status>> local_sink::copy(std::span<const planned_file> files) 
 }
 
 status local_sink::check_deletion(const folder_sync::sync_plan& plan) {
-  return collections::check_deletion(*run_.d.look(), into_.id, origin_, plan.extra_paths.size(), into_.entries);
+  return collections::check_deletion(*run_.d.look(), into_.id, origin_, plan.extra_paths.size(), into_.entries, true);
 }
 
 task<std::vector<status>> local_sink::remove(std::span<const std::string> paths) {

@@ -1,4 +1,5 @@
 // The requests that create, change, remove and commit a collection.
+#include "actors/collections/collection_jobs.hpp"
 #include "actors/collections/collection_service.hpp"
 #include "actors/collections/objects.hpp"
 #include "actors/collections/policy_changes.hpp"
@@ -66,10 +67,13 @@ using record_change = std::function<void(collection&)>;
 status add_change(records::transaction_batch& batch, const caller& who, const collection_id& id,
                   const record_change& apply, const policy_change& policy, collection_view& out) {
   WEIR_TRY(const auto before, get_collection(batch, id));
+  WEIR_TRY(auto jobs, jobs_of(batch, before.value));
   WEIR_CHECK(batch.add(change_collection(batch, id, apply)));
   WEIR_TRY(auto changed, get_collection(batch, id));
-  if (changed.value.name != before.value.name)
+  if (changed.value.name != before.value.name) {
     WEIR_CHECK(check_may_release_name(who, batch, id));
+    WEIR_CHECK(retarget_jobs(batch, std::move(jobs), changed.value.name));
+  }
   if (changed.value.storage != before.value.storage)
     WEIR_CHECK(accounts::check_placement(batch, changed.value.owner, 0, changed.value.storage));
   WEIR_CHECK(batch.add(change_policy(batch, who, changed.value, policy, false)));
@@ -145,6 +149,13 @@ task<nothing> purge_collection(const request_context& c, collection_id id, const
   };
   WEIR_AWAIT_CHECK(c.run_blocking(pool_lane::read, check));
   WEIR_CO_CHECK(check_may_release_name(c.who, *c.newest(), id));
+  auto end_jobs = [&c, &id](const records::reader& r) -> result<transaction_builder> { // or a run would go on adding
+    WEIR_TRY(const auto target, get_collection(r, id));
+    records::transaction_batch batch{r};
+    WEIR_CHECK(remove_jobs_of(batch, target.value, clock_reading{c.env()}));
+    return std::move(batch).take();
+  };
+  WEIR_AWAIT_CHECK(collection_service::of(c).edits.add(c.who, end_jobs));
   auto build = [&id, &q](const records::reader& r, const change_time& when, bool& found) {
     auto t = purge_some(r, id, when, q.keep_contents, q.bypass_governance);
     found = t && !t->empty();
@@ -184,10 +195,13 @@ task<nothing> on_remove(const request_context& c, const remove_request& q) {
   WEIR_CO_TRY(const auto found, find_collection(c.who, *c.newest(), q.id));
   if (q.force)
     WEIR_AWAIT_CHECK(purge_collection(c, found.id, q));
-  auto build = [&found, &who = c.who](const records::reader& r) -> result<transaction_builder> {
-    WEIR_TRY(auto t, remove_collection(r, found.id));
-    WEIR_CHECK(check_may_release_name(who, r, found.id));
-    return t;
+  auto build = [&found, &c](const records::reader& r) -> result<transaction_builder> {
+    WEIR_TRY(const auto target, get_collection(r, found.id));
+    records::transaction_batch batch{r};
+    WEIR_CHECK(remove_jobs_of(batch, target.value, clock_reading{c.env()}));
+    WEIR_CHECK(batch.add(remove_collection(batch, found.id)));
+    WEIR_CHECK(check_may_release_name(c.who, r, found.id));
+    return std::move(batch).take();
   };
   WEIR_AWAIT_CHECK(collection_service::of(c).edits.add(c.who, build));
   WEIR_AWAIT_CHECK(unpin_root(c, found));

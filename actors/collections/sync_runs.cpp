@@ -347,7 +347,7 @@ result<last_runs> last_runs_of(const records::reader& state, const collection_id
 }
 
 status check_deletion(const records::reader& state, const collection_id& id, const sync_origin& origin,
-                      std::uint64_t deleting, std::uint64_t existing) {
+                      std::uint64_t deleting, std::uint64_t existing, bool is_of_job) {
   if (deleting <= existing / 2)
     return {};
   const auto own = stored_origin(origin);
@@ -363,9 +363,16 @@ status check_deletion(const records::reader& state, const collection_id& id, con
                         "with --force, or `weir backup` with --allow-deletions.",
                   other.host + ":" + other.source + " to /" + other.folder);
     if (run.deletes && run.ended.value != 0 && run.outcome.problem.empty())
-      break;
+      return {};
   }
-  return {};
+  if (!is_of_job)
+    return {};
+  // No one watches a job's first run, and its collection may have been mistyped.
+  return fail(errc::precondition,
+              refused_deletion + std::to_string(deleting) + " of " + std::to_string(existing)
+                  + " files, and no earlier run has mirrored this folder. Check the job's source and target, or run "
+                    "`weir sync --delete` once, or `weir backup` with --allow-deletions.",
+              own.source);
 }
 
 bool is_same_origin(const sync_origin& a, const sync_origin& b) {

@@ -73,7 +73,7 @@ result<last_runs> last_runs_of(const records::reader& state, const collection_id
 /// errc::precondition if `deleting` is more than half of the `existing` files, and another source has written to the
 /// folder since this one last mirrored it.
 status check_deletion(const records::reader& state, const collection_id& id, const sync_origin& origin,
-                      std::uint64_t deleting, std::uint64_t existing);
+                      std::uint64_t deleting, std::uint64_t existing, bool is_of_job = false);
 bool is_same_origin(const sync_origin& a, const sync_origin& b);
 /// Whether `check_deletion` has ended the run. Its totals then say nothing about its source.
 bool was_deletion_refused(const sync_run& run);

@@ -1,5 +1,6 @@
 #include "actors/jobs/job_requests.hpp"
 
+#include "actors/collections/collection_jobs.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/folder_sync/target_name.hpp"
 #include "actors/collections/policy_requests.hpp"
@@ -7,7 +8,6 @@
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/queue/job_kinds.hpp"
 #include "actors/model/replicas/pins.hpp"
-#include "actors/store/content/stretches.hpp"
 #include "actors/support/or_if_absent.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
 
@@ -43,6 +43,17 @@ result<std::string> folder_member(const request_context& c, const records::reade
   return c.env().cluster->self;
 }
 
+/// A request for a new job must not end a backup that happens to have its name.
+status check_is_same_backup(const queue_job& known, const job_settings& wanted) {
+  const auto& s = known.settings;
+  if (!s.is_backup() || (wanted.kind == s.kind && (wanted.source == s.source || wanted.target == s.target)))
+    return {};
+  return fail(errc::already_exists,
+              "A job of this name backs up " + s.source + " to the collection " + s.target
+                  + ". Choose another name, or end that backup with `weir queue rm " + known.name + "`.",
+              known.name);
+}
+
 task<job_view> put(const request_context& c, const put_job_request& q) {
   const auto owner = std::get<0>(q.key(c.who));
   queue_job wanted{owner, q.name, "api", q.settings, c.who.admin && owner == node_owner};
@@ -57,6 +68,7 @@ task<job_view> put(const request_context& c, const put_job_request& q) {
     if (known.by_operator && !wanted.by_operator)
       return fail(errc::forbidden, "Only the operator may change this job.");
     WEIR_CHECK(check_not_configured(c, plain_origin(known), member_of(known), known));
+    WEIR_CHECK(check_is_same_backup(known, wanted.settings));
     WEIR_CHECK(check_folder_target(newest, wanted));
     if (wanted.settings.kind == "rescan" && wanted.by_operator && !wanted.settings.source.empty())
       WEIR_CHECK(datasets::find_dataset(newest, wanted.settings.source));
@@ -101,10 +113,8 @@ task<nothing> remove(const request_context& c, const remove_job_request& q) {
     return fail(errc::precondition, "A built-in job cannot be removed. Pause it, or set it without a schedule.",
                 job.name);
   const auto build = [&c, job](const records::reader& newest) -> result<transaction_builder> {
-    const auto is_own = [&job](const stretches::stretch& each) { return stretches::belongs_to(job, each); };
     records::transaction_batch batch{newest};
-    WEIR_CHECK(batch.add(remove_job(batch, {job.owner, job.name})));
-    WEIR_CHECK(batch.add(stretches::remove_unsent(batch, is_own, clock_reading{c.env()})));
+    WEIR_CHECK(collections::remove_job_with_stretches(batch, job, clock_reading{c.env()}));
     return std::move(batch).take();
   };
   return c.commit(build, {.patient = false});
@@ -118,6 +128,7 @@ void describe_folder_settings(schema::builder& f, job_settings& s) {
   f("excludeCaches", s.exclude_caches, "For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.");
   f("oneFileSystem", s.one_file_system, "For folder, leave out the other file systems that are mounted below it.");
   f("noWatch", s.no_watch, "For folder, start no run when its files change.");
+  f("ignoreCtime", s.ignore_ctime, "For folder, trust size and modification time, where change times are not stable.");
   f("expectEvery", s.expect_every, "For folder and rescan, how long the source may be absent, or `never` or `auto`.");
   f("maxWait", s.max_wait, "For rescan, how long small changes are collected. The default is 14d; 0 buys at once.")
       .in(schema::unit::seconds);

@@ -1335,10 +1335,12 @@ struct Backup @0xff6147362a610cf6 {
   leftOut @28 :List(Text); # The file systems that are mounted below the folder now, and are not stored.
   deleteExcluded @29 :Bool; # For folder and rescan, let `delete` also delete what is excluded.
   progress @30 :QueueProgress; # Of a folder job that is running on the member that answers.
-  missingFiles @31 :UInt64; # For a paused backup that continues, the stored files that its next run deletes.
+  missingFiles @31 :UInt64; # For a backup that was paused or moves, the stored files that its next run deletes.
   expectEvery @32 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait @33 :UInt64 = 1209600; # For rescan, how long small changes are collected. The default is 14d; 0 buys at once. In seconds.
   droppedExcludes @34 :List(Text); # The patterns that were saved before, and that `exclude` lacks.
+  ignoreCtime @35 :Bool; # For folder, trust size and modification time, where change times are not stable.
+  movedFrom @36 :Text; # The folder that the backup had before, if that is another.
 }
 
 struct BackupSource @0xe3fbf7b2aa4f9255 {
@@ -5633,8 +5635,8 @@ struct PublicRootsRecord @0xb8ed0c6fb25f6634 {
 }
 
 struct QueueBackupRequest @0xc5a6809ba162ebfb {
-  source @0 :Text; # Required. The folder of the node's machine: an absolute path, or one that starts with ~.
-  name @1 :Text; # The collection. The default is the folder's name, or `home` for a home folder.
+  source @0 :Text; # Required. The folder of the node's machine: an absolute path, or one that starts with ~. Each run follows its links.
+  name @1 :Text; # The collection. The default is the folder's name, or `home` for a home folder. The name of a backup moves it to this folder.
   at @2 :Text; # The time of the daily run as HH:MM, in the node's time zone. The default is a day after the last run.
   exclude @3 :List(Text); # The patterns of paths to leave out, as for `weir sync`. They replace the saved ones. `#ignore-file:PATH` stands for the lines of that file, which each run reads.
   deleteExcluded @4 :OptionalBool; # Delete the stored files that are excluded, so that their versions expire.
@@ -5644,6 +5646,8 @@ struct QueueBackupRequest @0xc5a6809ba162ebfb {
   addExclude @8 :List(Text); # Patterns to append to the saved ones.
   removeExclude @9 :List(Text); # Saved patterns or ignore files to remove.
   dryRun @10 :Bool; # Return the job as it would be, and change nothing.
+  allowEmpty @11 :Bool; # Let the next run mirror folders that have no files left. It implies `allowDeletions`.
+  ignoreCtime @12 :OptionalBool; # Trust size and modification time, where change times are not stable.
 }
 
 struct QueueCancelRequest @0xda61b978ed85ee99 {
@@ -5700,6 +5704,7 @@ struct QueueJob @0x9376714cdd1a311b {
   progress @29 :QueueProgress; # Of a folder job that is running on the member that answers.
   expectEvery @30 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait @31 :UInt64 = 1209600; # For rescan, how long small changes are collected. The default is 14d; 0 buys at once. In seconds.
+  ignoreCtime @32 :Bool; # For folder, trust size and modification time, where change times are not stable.
 }
 
 struct QueueJobsRecord @0xa8cda6380f953d8f {
@@ -5815,6 +5820,7 @@ struct QueueSetRequest @0x83b8bd60a68a477c {
   deleteExcluded @22 :Bool; # For folder and rescan, let `delete` also delete what is excluded.
   expectEvery @23 :Text; # For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait @24 :UInt64 = 1209600; # For rescan, how long small changes are collected. The default is 14d; 0 buys at once. In seconds.
+  ignoreCtime @25 :Bool; # For folder, trust size and modification time, where change times are not stable.
 }
 
 struct Quota @0xc6843c4d00aae592 {

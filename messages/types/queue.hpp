@@ -31,6 +31,10 @@ struct job_settings {
   arrival_rhythm expect_every{}; ///< of a folder or rescan job
   static constexpr std::uint64_t default_max_wait = std::uint64_t{14} * 24 * 3600;
   std::uint64_t max_wait = default_max_wait; ///< of a rescan job: the seconds for which it collects small changes
+  bool ignore_ctime = false; ///< of a folder job: a file with the stored size and modification time is unchanged
+
+  /// `weir backup` saves such a job.
+  bool is_backup() const { return kind == "folder" && no_watch && deletes; }
 
   friend bool operator==(const job_settings&, const job_settings&) = default;
   template <class Self, class V>
@@ -50,7 +54,7 @@ struct job_settings {
 
 /// Key: owner, name.
 struct queue_job {
-  static constexpr std::uint32_t version = 6;
+  static constexpr std::uint32_t version = 7;
   owner_id owner;
   std::string name;
   std::string origin; ///< built-in, config or api
@@ -98,6 +102,7 @@ struct queue_job {
     v("forcesDeletions", s.forces_deletions, 4);
     v("expectEvery", s.settings.expect_every.seconds, 5);
     v("maxWait", s.settings.max_wait, 6);
+    v("ignoreCtime", s.settings.ignore_ctime, 7);
   }
 };
 

@@ -8,7 +8,6 @@
 
 #include <algorithm>
 #include <cerrno>
-#include <dirent.h>
 #include <fcntl.h>
 #include <filesystem>
 #include <sys/stat.h>
@@ -34,48 +33,6 @@ status told(const flaw_visitor& flaw, error e) {
   return {};
 }
 
-struct visitors {
-  const file_visitor& visit;
-  const flaw_visitor& flaw;
-  const entry_filter& skip;
-  const data_folder_visitor& data_folder;
-  bool like_sync;
-};
-
-result<std::vector<std::string>> names_in(const std::string& folder, const std::string& inside, const visitors& who) {
-  std::unique_ptr<DIR, int (*)(DIR*)> open{::opendir(folder.c_str()), ::closedir};
-  if (!open)
-    return unreadable(errno, folder);
-  std::vector<std::string> names;
-  for (errno = 0; auto* entry = ::readdir(open.get()); errno = 0) {
-    std::string name = entry->d_name;
-    struct stat about {};
-    const bool is_folder = entry->d_type == DT_UNKNOWN && ::lstat((folder + "/" + name).c_str(), &about) == 0
-                               ? S_ISDIR(about.st_mode)
-                               : entry->d_type == DT_DIR;
-    if (name == "." || name == ".." || (who.like_sync && (entry->d_type == DT_SOCK || entry->d_type == DT_FIFO)))
-      continue;
-    const auto path = inside.empty() ? name : inside + "/" + name;
-    if (is_folder && is_data_folder(name, ::dirfd(open.get()))) {
-      if (who.data_folder)
-        who.data_folder(path);
-      continue;
-    }
-    if (who.skip && who.skip(path, is_folder))
-      continue;
-    if (who.like_sync || is_utf8(name))
-      names.push_back(std::move(name));
-    else
-      WEIR_CHECK(told(who.flaw, fail(errc::invalid_path,
-                                     "The name is not UTF-8; rename or exclude it (convmv renames whole folders).",
-                                     printable(folder + "/" + name))));
-  }
-  if (errno != 0)
-    return unreadable(errno, folder);
-  std::sort(names.begin(), names.end());
-  return names;
-}
-
 result<std::string> link_target(const std::string& path) {
   std::string target(4096, '\0');
   auto n = ::readlink(path.c_str(), target.data(), target.size());
@@ -92,53 +49,86 @@ bool is_unsized(const std::string& path, const struct stat& about) {
   return file && has_wrong_size(file->get(), about);
 }
 
-status visit_one(const std::string& disk, const std::string& inside, std::size_t depth, const visitors& who);
+struct tree_visit {
+  const file_visitor& visit;
+  const flaw_visitor& flaw;
+  const entry_filter& skip;
+  const unstored_visitor& unstored;
+  bool like_sync;
+  folder_walker walk;
 
-status visit_folder(const std::string& disk, const std::string& inside, std::size_t depth, const visitors& who) {
-  if (depth > max_depth)
-    return told(who.flaw, fail(errc::too_large, "The folders are nested too deeply.", printable(disk),
-                               std::to_string(max_depth)));
-  auto names = names_in(disk, inside, who);
-  if (!names)
-    return told(who.flaw, names.error());
-  if (names->empty())
-    return who.visit({found_file::kind::empty_folder, disk, inside, 0, {}});
-  for (const auto& name : *names)
-    WEIR_CHECK(visit_one(disk + "/" + name, inside.empty() ? name : inside + "/" + name, depth + 1, who));
-  return {};
-}
-
-status visit_one(const std::string& disk, const std::string& inside, std::size_t depth, const visitors& who) {
-  struct stat about {};
-  // Only what the user named is followed when it is a link.
-  auto failed = depth == 0 ? ::stat(disk.c_str(), &about) : ::lstat(disk.c_str(), &about);
-  if (failed != 0)
-    return depth == 0 ? status{unreadable(errno, disk)} : told(who.flaw, unreadable(errno, disk));
-  if (S_ISDIR(about.st_mode))
-    return visit_folder(disk, inside, depth, who);
-  if (S_ISREG(about.st_mode) && who.flaw && ::faccessat(AT_FDCWD, disk.c_str(), R_OK, AT_EACCESS) != 0)
-    return told(who.flaw, unreadable(errno, disk));
-  if (S_ISREG(about.st_mode))
-    return who.visit(
-        {found_file::kind::file, disk, inside, static_cast<std::uint64_t>(about.st_size), {}, is_unsized(disk, about)});
-  if (S_ISLNK(about.st_mode)) {
-    WEIR_TRY(auto target, link_target(disk));
-    if (!who.like_sync && !is_utf8(target))
-      return told(who.flaw, fail(errc::invalid_path,
-                                 "The target of this link is not UTF-8; use `weir car create` and `weir dag import`.",
-                                 printable(disk)));
-    return who.visit({found_file::kind::link, disk, inside, 0, target});
+  /// Returns whether the entry at which the walk is counts as one of its folder.
+  result<bool> visit_listed() {
+    const std::string inside{walk.inside()};
+    const auto type = walk.type();
+    if (const auto why = type == folder_walker::kind::folder ? walk.why_unstored() : std::nullopt) {
+      if (unstored)
+        unstored(*why, inside);
+      return false;
+    }
+    if ((like_sync && type == folder_walker::kind::special)
+        || (skip && skip(inside, type == folder_walker::kind::folder)))
+      return false;
+    if (!like_sync && !is_utf8(walk.name())) {
+      WEIR_CHECK(told(flaw, fail(errc::invalid_path,
+                                 "The name is not UTF-8; rename or exclude it (convmv renames whole folders).",
+                                 printable(walk.path()))));
+      return false;
+    }
+    struct stat about {};
+    WEIR_CHECK(::lstat(walk.path().c_str(), &about) == 0 ? visit_found(walk.path(), about)
+                                                         : told(flaw, unreadable(errno, walk.path())));
+    return true;
   }
-  return told(who.flaw, fail(errc::unsupported, "A pipe, socket or device cannot be stored; move or exclude it.",
+
+  status visit_folder(const std::string& disk, const std::string& inside) {
+    if (walk.depth() > max_depth)
+      return told(flaw, fail(errc::too_large, "The folders are nested too deeply.", printable(disk),
+                             std::to_string(max_depth)));
+    if (const int failure = walk.enter(); failure != 0)
+      return told(flaw, unreadable(failure, disk));
+    bool has_entries = false;
+    while (walk.next()) {
+      WEIR_TRY(const bool counts, visit_listed());
+      has_entries = has_entries || counts;
+    }
+    return has_entries ? status{} : visit({found_file::kind::empty_folder, disk, inside, 0, {}});
+  }
+
+  status visit_found(std::string disk, const struct stat& about) {
+    std::string inside{walk.inside()};
+    if (S_ISDIR(about.st_mode))
+      return visit_folder(disk, inside);
+    if (S_ISREG(about.st_mode) && flaw && ::faccessat(AT_FDCWD, disk.c_str(), R_OK, AT_EACCESS) != 0)
+      return told(flaw, unreadable(errno, disk));
+    if (S_ISREG(about.st_mode))
+      return visit({found_file::kind::file,
+                    disk,
+                    inside,
+                    static_cast<std::uint64_t>(about.st_size),
+                    {},
+                    is_unsized(disk, about)});
+    if (!S_ISLNK(about.st_mode))
+      return told(flaw, fail(errc::unsupported, "A pipe, socket or device cannot be stored; move or exclude it.",
                              printable(disk)));
-}
+    WEIR_TRY(auto target, link_target(disk));
+    if (!like_sync && !is_utf8(target))
+      return told(flaw, fail(errc::invalid_path,
+                             "The target of this link is not UTF-8; use `weir car create` and `weir dag import`.",
+                             printable(disk)));
+    return visit({found_file::kind::link, std::move(disk), std::move(inside), 0, target});
+  }
+};
 
 } // namespace
 
 status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw, const entry_filter& skip,
-                 const data_folder_visitor& data_folder, bool like_sync) {
+                 const unstored_visitor& unstored, bool like_sync) {
   WEIR_CHECK(check_outside_data_folders(path));
-  return visit_one(path, "", 0, {visit, flaw, skip, data_folder, like_sync});
+  struct stat about {};
+  if (::stat(path.c_str(), &about) != 0) // only what the user named is followed when it is a link
+    return unreadable(errno, path);
+  return tree_visit{visit, flaw, skip, unstored, like_sync, folder_walker{path}}.visit_found(path, about);
 }
 
 std::string one_line(const std::string& name) {

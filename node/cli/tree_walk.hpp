@@ -4,7 +4,7 @@
 // many there are. Links are given as links and never followed, so no loop can
 // trap it. A name that is not UTF-8 and a thing that is neither file, folder
 // nor link are errors that name it.
-#include "messages/types/result.hpp"
+#include "storage/import/folder_walker.hpp"
 
 #include <cstdint>
 #include <functional>
@@ -28,14 +28,14 @@ using flaw_visitor = std::function<void(const error&)>;
 /// Receives the path of an entry inside the content, and whether it is a folder. Returns true to leave it out.
 using entry_filter = std::function<bool(const std::string&, bool)>;
 
-/// Receives the path inside the content of a node's data folder, which is always left out.
-using data_folder_visitor = std::function<void(const std::string&)>;
+/// Receives the path inside the content of a folder that is always left out.
+using unstored_visitor = std::function<void(unstored_folder, const std::string&)>;
 
 /// Depth first. errc::invalid_argument (`path` is in a data folder), errc::not_found, errc::io (unreadable),
 /// errc::invalid_path (a name that cannot be stored), errc::unsupported (a device, a socket). With `flaw` the walk goes
 /// on behind these, and what may not be read is one, too. `like_sync` takes any name, and skips sockets and pipes.
 status walk_tree(const std::string& path, const file_visitor& visit, const flaw_visitor& flaw = {},
-                 const entry_filter& skip = {}, const data_folder_visitor& data_folder = {}, bool like_sync = false);
+                 const entry_filter& skip = {}, const unstored_visitor& unstored = {}, bool like_sync = false);
 
 /// A file may have control characters in its name, the name of a content is
 /// for people: "new\nline" with a backslash.

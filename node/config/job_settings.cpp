@@ -35,6 +35,7 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
                                    {"allow-empty", &s.allow_empty},
                                    {"exclude-caches", &s.exclude_caches},
                                    {"one-file-system", &s.one_file_system},
+                                   {"ignore-ctime", &s.ignore_ctime},
                                    {"no-watch", &s.no_watch}})
     if (key == name)
       return into_switch(*flag, value);
@@ -49,7 +50,7 @@ status set_job_setting(queue::job_settings& s, std::string_view key, const std::
   constexpr auto keys = std::to_array<std::string_view>(
       {"kind",           "every",           "on",       "retries", "source",       "target",          "keep",
        "older-than",     "min-size",        "repair",   "exclude", "delete",       "delete-excluded", "allow-empty",
-       "exclude-caches", "one-file-system", "no-watch", "at",      "expect-every", "max-wait"});
+       "exclude-caches", "one-file-system", "no-watch", "at",      "expect-every", "max-wait",        "ignore-ctime"});
   return unknown_name("Unknown setting of a job.", key, keys);
 }
 

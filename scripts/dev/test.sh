@@ -24,6 +24,7 @@ install_test_tools() {
   install_missing age zstd python3-cryptography # they read what Weir encrypts and compresses, and the reverse
   install_missing curl jq # the commands of the manual
   install_missing groff-base # renders the man pages
+  install_missing btrfs-progs # a real disk with subvolumes and snapshots
   install_missing exfat-fuse exfatprogs # a real disk without links, modes or case
   install_missing iproute2 # sets up network namespaces
 }

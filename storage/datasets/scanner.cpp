@@ -177,7 +177,8 @@ status scanner::find_pending(skip_report& skipped, const interruption& check) {
       found = walk_ ? walk_->next() : remote_walk_->next(check);
     if (!found && walk_ && options_.passes_vanished && found.error().code == errc::not_found)
       continue;
-    if (!found && (options_.skip_unreadable || (walk_ && walk_->is_at_data_folder())) && is_skippable(found.error())) {
+    if (!found && (options_.skip_unreadable || (walk_ && walk_->is_at_unstored_folder()))
+        && is_skippable(found.error())) {
       skipped.add(walk_ ? walk_->path() : remote_walk_->path(), found.error());
       continue;
     }

@@ -1,13 +1,10 @@
 #include "storage/datasets/source_folder.hpp"
 
 #include "storage/ipld/utf8.hpp"
-#include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
 #include <cerrno>
-#include <cstring>
 
-#include <dirent.h>
 #include <fcntl.h>
 #include <unistd.h>
 
@@ -87,47 +84,21 @@ result<folder_walk> folder_walk::open(const std::string& root, std::string from)
   folder_walk walk;
   walk.root_ = root;
   walk.from_ = std::move(from);
-  WEIR_TRY(const auto top, open_source_root(root));
-  if (const auto entered = walk.enter(top.get(), "."); !entered)
-    return fail(errc::io, entered.error().message, root);
+  WEIR_TRY(auto top, open_source_root(root));
+  walk.walk_ = folder_walker{root, {.sort_key = escape_name, .top = std::make_shared<file_descriptor>(std::move(top))}};
+  if (const int failure = walk.walk_.enter(); failure != 0)
+    return fail(errc::io, entry_error(failure, root).message, root);
   return walk;
 }
 
-status folder_walk::enter(int parent, const char* name) {
-  level here{file_descriptor{::openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)}, path_.size()};
-  if (!here.folder)
-    return entry_error(errno, full_path());
-  file_descriptor copy{::fcntl(here.folder.get(), F_DUPFD_CLOEXEC, 0)};
-  const std::unique_ptr<DIR, int (*)(DIR*)> listing{copy ? ::fdopendir(copy.get()) : nullptr, ::closedir};
-  if (!listing)
-    return entry_error(errno, full_path());
-  copy.release();
-  for (errno = 0; const auto* entry = ::readdir(listing.get()); errno = 0)
-    if (const std::string_view found{entry->d_name}; found != "." && found != "..") {
-      here.starts.push_back(here.names.size());
-      here.names.append(escape_name(found)).push_back('\0');
-    }
-  if (errno != 0)
-    return entry_error(errno, full_path());
-  const char* names = here.names.data();
-  std::ranges::sort(here.starts, [names](auto a, auto b) { return std::strcmp(names + a, names + b) < 0; });
-  levels_.push_back(std::move(here));
-  return {};
+bool folder_walk::is_excluded() const {
+  return is_excluded_ && is_excluded_(path_, walk_.type() == folder_walker::kind::folder);
 }
 
-/// Reads the status only for a pattern that matches folders alone. A mount point may refuse it to this user.
-bool folder_walk::is_excluded(int folder, const char* name) const {
-  if (!is_excluded_)
-    return false;
-  const bool as_folder = is_excluded_(path_, true), as_file = is_excluded_(path_, false);
-  if (as_folder == as_file)
-    return as_file;
-  struct stat info {};
-  return ::fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) < 0 || S_ISDIR(info.st_mode) ? as_folder : as_file;
-}
-
-result<list_entry> folder_walk::examine(int folder, const char* name) {
-  if (path_.size() > max_path_size || levels_.size() > max_path_depth)
+result<list_entry> folder_walk::examine() {
+  const int folder = walk_.base();
+  const char* name = walk_.name();
+  if (path_.size() > max_path_size || walk_.depth() > max_path_depth)
     return fail(errc::invalid_path, "The path is longer than 4096 bytes or deeper than 255 folders.", full_path());
   struct stat info {};
   if (::fstatat(folder, name, &info, AT_SYMLINK_NOFOLLOW) < 0)
@@ -135,12 +106,14 @@ result<list_entry> folder_walk::examine(int folder, const char* name) {
   list_entry entry{.path = path_};
   entry.mode = preserved_.mode && !S_ISLNK(info.st_mode) ? info.st_mode : 0;
   if (S_ISDIR(info.st_mode)) {
-    at_data_folder_ = is_data_folder(name, folder);
-    if (at_data_folder_)
-      return fail(errc::unsupported, "The path is the data folder of a node, which is never stored.", full_path());
+    if (const auto why = walk_.why_unstored()) {
+      at_unstored_folder_ = true;
+      return fail(errc::unsupported, unstored_folder_note(*why, "The path"), full_path());
+    }
     entry.kind = entry_kind::folder;
     entry.mtime = preserved_.mtime ? nanoseconds_of(info.st_mtim) : 0;
-    WEIR_CHECK(enter(folder, name));
+    if (const int failure = walk_.enter(); failure != 0)
+      return entry_error(failure, full_path());
   } else if (S_ISLNK(info.st_mode)) {
     entry.kind = entry_kind::symlink;
     entry.target.resize(max_path_size);
@@ -162,20 +135,15 @@ result<list_entry> folder_walk::examine(int folder, const char* name) {
 }
 
 result<std::optional<list_entry>> folder_walk::next() {
-  at_data_folder_ = false;
-  while (!levels_.empty()) {
-    auto& here = levels_.back();
-    if (here.next == here.starts.size()) {
-      levels_.pop_back();
+  at_unstored_folder_ = false;
+  while (walk_.depth() > 0) {
+    if (!walk_.next())
       continue;
-    }
-    const std::string name{here.names.data() + here.starts[here.next++]};
-    path_.resize(here.path_size);
-    path_.append(path_.empty() ? "" : "/").append(name);
+    path_ = escape_name(walk_.inside());
     const bool passed = !from_.empty() && compare_paths(path_, from_) < 0;
-    if ((passed && !is_below(from_, path_)) || is_excluded(here.folder.get(), unescape_name(name).c_str()))
+    if ((passed && !is_below(from_, path_)) || is_excluded())
       continue;
-    WEIR_TRY(auto entry, examine(here.folder.get(), unescape_name(name).c_str()));
+    WEIR_TRY(auto entry, examine());
     if (passed)
       continue;
     from_.clear();

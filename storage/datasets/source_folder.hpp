@@ -3,6 +3,7 @@
 // folder cannot lead the node out of the source.
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/name_escape.hpp"
+#include "storage/import/folder_walker.hpp"
 
 #include <vector>
 
@@ -21,7 +22,7 @@ struct skipped_entry {
 /// Writes control characters, and the bytes of a text that is not UTF-8, as \xNN.
 std::string printable_path(std::string_view path);
 
-/// Lists a folder depth first, with sorted names. Memory: the names of the folders on the current path.
+/// Gives the entries of a `folder_walker` as those of a file list, in the order of their escaped names.
 class folder_walk {
 public:
   /// Begins at the path `from`, or at the first one after it. `root` is absolute and contains no links.
@@ -34,28 +35,19 @@ public:
   result<std::optional<list_entry>> next();
   /// Of the entry that was returned or failed last.
   const std::string& path() const { return path_; }
-  /// Whether that entry failed because it is the data folder of a node, which every scan leaves out.
-  bool is_at_data_folder() const { return at_data_folder_; }
+  /// Whether that entry failed because it is a folder that every scan leaves out.
+  bool is_at_unstored_folder() const { return at_unstored_folder_; }
 
 private:
-  struct level {
-    file_descriptor folder;
-    std::size_t path_size = 0;
-    std::string names;               ///< escaped; each ends with NUL
-    std::vector<std::size_t> starts; ///< in `names`, sorted by name
-    std::size_t next = 0;
-  };
-
-  status enter(int parent, const char* name);
-  bool is_excluded(int folder, const char* name) const;
-  result<list_entry> examine(int folder, const char* name);
+  bool is_excluded() const;
+  result<list_entry> examine();
   std::string full_path() const { return root_ + "/" + printable_path(unescape_name(path_)); }
 
   std::string root_, from_, path_;
-  std::vector<level> levels_;
+  folder_walker walk_{""};
   preserved_attributes preserved_;
   path_exclusion is_excluded_;
-  bool at_data_folder_ = false;
+  bool at_unstored_folder_ = false;
 };
 
 /// Opens the files of a plan.

@@ -5,6 +5,7 @@
 
 #include <charconv>
 #include <set>
+#include <tuple>
 
 #include <fcntl.h>
 #include <linux/limits.h>
@@ -43,6 +44,8 @@ bool parse_word(char kind, std::string_view rest, extra_attributes& out) {
     return parse_number(rest, out.gid.emplace()) && out.gid != UINT32_MAX;
   case 'i':
     return parse_number(rest, out.inode.emplace());
+  case 'v':
+    return parse_number(rest, out.volume.emplace());
   case 's':
     out.is_sparse = true;
     return rest.empty();
@@ -85,10 +88,11 @@ std::set<std::string> xattr_names(const std::string& path, found_attributes& fou
   return names;
 }
 
-found_attributes read(const std::string& path, const struct stat& about, const unixfs::attributes& top) {
+found_attributes read(const std::string& path, const struct stat& about, const unixfs::attributes& top,
+                      std::optional<std::uint32_t> volume = {}) {
   extra_attributes made{.uid = about.st_uid, .gid = about.st_gid, .is_sparse = has_hole(path, about), .top = top};
-  if (!S_ISDIR(about.st_mode) && about.st_nlink > 1) // a device's number can change with each mount
-    made.inode = about.st_ino;
+  if (!S_ISDIR(about.st_mode) && about.st_nlink > 1)
+    std::tie(made.inode, made.volume) = std::tie(about.st_ino, volume);
   found_attributes found;
   for (const auto& name : xattr_names(path, found)) {
     auto& value = made.xattrs[name];
@@ -116,6 +120,7 @@ std::string extra_attributes::text() const {
   add(" u", uid);
   add(" g", gid);
   add(" i", inode);
+  add(" v", volume);
   add(" m", top.mode);
   if (top.mtime)
     out += " t" + std::to_string(top.mtime->seconds) + ":" + std::to_string(top.mtime->nanoseconds);
@@ -135,8 +140,9 @@ result<extra_attributes> extra_attributes::parse(std::string_view text) {
   return made;
 }
 
-found_attributes read_extra_attributes(const std::string& path, const struct stat& about) {
-  return attribute_text::read(path, about, {});
+found_attributes read_extra_attributes(const std::string& path, const struct stat& about,
+                                       std::optional<std::uint32_t> volume) {
+  return attribute_text::read(path, about, {}, volume);
 }
 
 found_attributes read_top_attributes(const std::string& folder) {

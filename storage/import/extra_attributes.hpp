@@ -19,6 +19,8 @@ inline constexpr std::size_t max_extra_attributes_size = 6144;
 struct extra_attributes {
   std::optional<std::uint32_t> uid{}, gid{};
   std::optional<std::uint64_t> inode{}; ///< only of a file with several names
+  /// With `inode`, tells the file systems and subvolumes of a source apart. The source's own has none.
+  std::optional<std::uint32_t> volume{};
   bool is_sparse = false;
   std::map<std::string, std::string> xattrs{};
   unixfs::attributes top{}; ///< only of the top folder, which has no entry for its mode and time
@@ -36,7 +38,8 @@ struct found_attributes {
 };
 
 /// `about` is the `lstat` of `path`. It does not follow a link.
-found_attributes read_extra_attributes(const std::string& path, const struct stat& about);
+found_attributes read_extra_attributes(const std::string& path, const struct stat& about,
+                                       std::optional<std::uint32_t> volume = {});
 /// Follows a link, and includes the mode and the time. The text is empty if the folder cannot be read.
 found_attributes read_top_attributes(const std::string& folder);
 

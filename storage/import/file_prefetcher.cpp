@@ -25,7 +25,7 @@ file_prefetcher::~file_prefetcher() {
     t.join();
 }
 
-void file_prefetcher::missed(const source_walk& here) {
+void file_prefetcher::missed(const folder_walker& here) {
   std::lock_guard held{mutex_};
   told_ = reached_ = here.position();
   reach_ = until_ > 0 && reached_ <= until_ + close_behind ? std::min(4 * reach_, most_reach) : least_reach;
@@ -61,9 +61,11 @@ bool file_prefetcher::has_work() const {
 std::optional<file_prefetcher::found> file_prefetcher::next_file() {
   if (!walk_->next())
     return std::nullopt;
-  if (walk_->type() == source_walk::kind::folder)
+  if (struct stat info{}; walk_->type() == folder_walker::kind::folder && !walk_->why_unstored()
+                          && ::lstat(walk_->path().c_str(), &info) == 0
+                          && not_this_ != std::pair{info.st_dev, info.st_ino})
     (void)walk_->enter();
-  if (walk_->type() != source_walk::kind::file || walk_->position() <= reached_)
+  if (walk_->type() != folder_walker::kind::file || walk_->position() <= reached_)
     return std::nullopt;
   return found{walk_->position(), walk_->path()};
 }

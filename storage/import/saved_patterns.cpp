@@ -65,7 +65,9 @@ std::string moved_pattern(const std::string& pattern, const std::string& from, c
   const auto path =
       (fs::path{is_of_borg ? "/" : ""} / expand_pattern(pattern).substr(start)).lexically_normal().string();
   const auto top = (fs::path{from} / "").lexically_normal().string();
-  return path.starts_with(top) ? pattern.substr(0, start) + (fs::path{to} / path.substr(top.size())).string() : pattern;
+  return from != to && path.starts_with(top)
+             ? pattern.substr(0, start) + (fs::path{to} / path.substr(top.size())).string()
+             : pattern;
 }
 
 status edit_saved_patterns(std::vector<std::string>& patterns, const std::vector<std::string>& removed,

@@ -52,28 +52,58 @@ result<std::string> target_of(const source_name& at) {
   return target;
 }
 
+walker_options walker_options_of(const tree_import_options& options) {
+  if (options.hidden && options.excluded.empty())
+    return {};
+  return {[&options](const std::string& inside, bool is_folder) {
+    return (!options.hidden && inside[inside.rfind('/') + 1] == '.')
+           || (!options.excluded.empty() && options.excluded.excludes(inside, is_folder));
+  }};
+}
+
+/// Visits what is no folder, with whether it or a folder above is hidden. It passes over what cannot be listed.
+void each_leaf(const fs::path& named, std::size_t max_depth,
+               const std::function<void(const folder_walker&, bool)>& visit) {
+  folder_walker walk{resolve_source(named).value_or(named_source{}).path};
+  if (walk.enter() == ENOTDIR)
+    visit(walk, false);
+  while (walk.depth() > 0) {
+    if (!walk.next())
+      continue;
+    if (walk.type() != folder_walker::kind::folder)
+      visit(walk, walk.inside().starts_with('.') || walk.inside().contains("/."));
+    else if (walk.depth() <= max_depth && !walk.why_unstored())
+      std::ignore = walk.enter();
+  }
+}
+
 class folder_importer {
 public:
   folder_importer(const std::string& source, block_sink& sink, const tree_import_options& o)
-      : options_{o}, walk_{source, o}, tree_{sink, o.how, o.limits},
+      : options_{o}, walk_{source, walker_options_of(o)}, tree_{sink, o.how, o.limits}, prefetcher_{o.not_this},
         files_{sink, o,
                [this](const std::string& path, const auto& made) { return tree_.add(walk_.inside(path), made); },
                [this] { prefetcher_.missed(walk_); }} {}
 
   result<unixfs::imported> run(const struct stat& info) {
-    WEIR_CHECK(walk_.enter());
+    WEIR_CHECK(enter());
     WEIR_CHECK(tree_.add_directory("", attributes_of(info, options_)));
     WEIR_CHECK(add_all_here());
     return tree_.finish();
   }
 
 private:
-  std::string_view inside() const { return walk_.inside(walk_.path()); }
+  std::string_view inside() const { return walk_.inside(); }
+
+  status enter() {
+    const int failure = walk_.enter();
+    return failure == 0 ? status{} : os_error(failure, "The folder could not be listed", walk_.path());
+  }
 
   status add_all_here() {
     while (walk_.next()) {
       if (!here_) {
-        WEIR_TRY(here_, open_descriptor(walk_.folder(), O_RDONLY | O_DIRECTORY));
+        WEIR_TRY(here_, open_descriptor(walk_.folder() + "/", O_RDONLY | O_DIRECTORY));
       }
       prefetcher_.reached(walk_.position());
       WEIR_CHECK(add({here_.get(), walk_.name(), walk_.path()}));
@@ -84,7 +114,7 @@ private:
 
   status add(const source_name& at) {
     struct stat info;
-    WEIR_TRY(auto file, look_at(at, walk_.type() == source_walk::kind::file, info));
+    WEIR_TRY(auto file, look_at(at, walk_.type() == folder_walker::kind::file, info));
     if (options_.not_this == std::pair{info.st_dev, info.st_ino}) {
       if (options_.on_passed_over)
         options_.on_passed_over(at.path);
@@ -102,12 +132,12 @@ private:
   }
 
   status add_folder(const struct stat& info) {
-    WEIR_TRY(bool entered, walk_.enter());
-    if (!entered) {
-      if (options_.on_data_folder && is_data_folder(walk_.path()))
-        options_.on_data_folder(walk_.path());
+    if (const auto why = walk_.why_unstored()) {
+      if (options_.on_left_out)
+        options_.on_left_out(unstored_folder_note(*why, walk_.path()));
       return {};
     }
+    WEIR_CHECK(enter());
     here_.close();
     WEIR_CHECK(tree_.add_directory(inside(), attributes_of(info, options_)));
     WEIR_CHECK(add_all_here());
@@ -115,7 +145,7 @@ private:
   }
 
   const tree_import_options& options_;
-  source_walk walk_;
+  folder_walker walk_;
   file_descriptor here_; ///< the folder that the walk is in; those above are not open: a tree can be deep
   unixfs::directory_builder tree_;
   file_prefetcher prefetcher_;
@@ -139,6 +169,24 @@ result<unixfs::imported> import_file(const source_name& at, block_sink& sink, co
 }
 
 } // namespace
+
+std::uint64_t measure_tree(const fs::path& source, const tree_import_options& options) {
+  std::uint64_t all = 0;
+  each_leaf(source, options.limits.depth, [&](const folder_walker& at, bool is_hidden) {
+    struct stat info {};
+    if ((options.hidden || !is_hidden) && ::lstat(at.path().c_str(), &info) == 0 && S_ISREG(info.st_mode))
+      all += static_cast<std::uint64_t>(info.st_size);
+  });
+  return all;
+}
+
+std::uint64_t count_left_out(const fs::path& source, const tree_import_options& options) {
+  std::uint64_t count = 0;
+  if (!options.hidden)
+    each_leaf(source, options.limits.depth,
+              [&count](const folder_walker&, bool is_hidden) { count += is_hidden ? 1 : 0; });
+  return count;
+}
 
 result<unixfs::imported> import_tree(const fs::path& named, block_sink& sink, const tree_import_options& options) {
   WEIR_CHECK(unixfs::check(options.how));

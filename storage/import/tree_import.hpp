@@ -51,8 +51,8 @@ struct tree_import_options {
   std::function<void(const std::string& path)> on_passed_over; ///< called where `not_this` is found
   leaf_memory* memory = nullptr;                               ///< outlives the import
   leaf_places* places = nullptr;                               ///< of the sink, if it has any
-  /// Called with the path of each data folder of a node below the source. Such a folder is always left out.
-  std::function<void(const std::string& path)> on_data_folder{};
+  /// Gets a sentence for each data folder of a node and each snapshot below the source, which are always left out.
+  std::function<void(const std::string& note)> on_left_out{};
 };
 
 /// `source` is a file, a folder, a pipe or a symlink to one of them. errc::not_found, errc::io,

@@ -4,12 +4,16 @@
 #include "storage/datasets/name_escape.hpp"
 #include "storage/datasets/source_folder.hpp"
 #include "storage/import/extra_attributes.hpp"
+#include "storage/support/checksum.hpp"
 #include "storage/support/data_folder_guard.hpp"
 #include "storage/support/deletion_guard.hpp"
 #include "storage/vault/vault_store.hpp"
 
 #include <algorithm>
+#include <array>
 
+#include <linux/magic.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 namespace weir::folder_sync {
@@ -18,15 +22,13 @@ namespace {
 
 constexpr std::size_t max_folder_depth = 256;
 
-result<std::vector<std::string>> sorted_names(const std::string& folder) {
-  std::vector<std::string> names;
-  std::error_code failed;
-  for (std::filesystem::directory_iterator at{folder, failed}; !failed && at != end(at); at.increment(failed))
-    names.push_back(at->path().filename().string());
-  if (failed)
-    return os_error(failed.value(), "Cannot read the folder", folder);
-  std::ranges::sort(names);
-  return names;
+/// FAT and exFAT number their files anew at each mount, and so do many FUSE file systems and SMB shares.
+bool has_stable_inodes(const std::string& folder) {
+  constexpr auto unstable = std::to_array<std::uint32_t>(
+      {MSDOS_SUPER_MAGIC, EXFAT_SUPER_MAGIC, FUSE_SUPER_MAGIC, CIFS_SUPER_MAGIC, SMB2_SUPER_MAGIC});
+  struct statfs disk {};
+  return ::statfs(folder.c_str(), &disk) != 0
+         || !std::ranges::contains(unstable, static_cast<std::uint32_t>(disk.f_type));
 }
 
 bool is_file_path(const std::string& path) {
@@ -41,8 +43,9 @@ std::uint64_t sync_plan::extra_files() const {
 
 folder_planner::folder_planner(const plan_options& options, const collection_listing& stored, walk_observer& observer,
                                sync_plan& plan)
-    : options_{options}, stored_{stored}, observer_{observer}, plan_{plan}, mounts_{options.source, options.limits},
-      history_{options.mount_points, mounts_, std::bind_front(&folder_planner::has_stored_files, this)} {}
+    : options_{options}, stored_{stored}, observer_{observer}, plan_{plan}, walk_{options.source},
+      mounts_{options.source, options.limits}, history_{options.mount_points, mounts_,
+                                                        std::bind_front(&folder_planner::has_stored_files, this)} {}
 
 std::string folder_planner::disk_path(std::string_view inside) const {
   inside.remove_suffix(inside.ends_with('/') ? 1 : 0);
@@ -69,9 +72,10 @@ result<bool> folder_planner::step() {
     if (::stat(options_.source.c_str(), &about) != 0)
       return os_error(errno, "Cannot read the folder", options_.source);
     WEIR_CHECK(enter({}, about));
-  } else if (auto& folder = stack_.back(); folder.next < folder.names.size()) {
-    const auto inside = folder.inside + folder.names[folder.next++];
-    const auto place = place_in(options_.source, folder.about);
+  } else if (walk_.has_next()) {
+    walk_.next();
+    const std::string inside{walk_.inside()};
+    const auto place = place_in(options_.source, stack_.back().about);
     const auto outcome = visit(inside);
     if (outcome || !has_vanished(disk_path(inside), place, outcome.error()))
       record(inside, outcome);
@@ -86,8 +90,12 @@ result<bool> folder_planner::step() {
 status folder_planner::enter(const std::string& inside, const struct stat& about) {
   if (stack_.size() > max_folder_depth)
     return fail(errc::too_large, "The folders are nested too deeply.");
-  WEIR_TRY(auto names, sorted_names(disk_path(inside)));
-  stack_.push_back({inside, about, std::move(names), plan_.extra_paths.size(), emptied_.size()});
+  if (const int failure = walk_.enter(); failure != 0)
+    return os_error(failure, "Cannot read the folder", inside.empty() ? options_.source : disk_path(inside));
+  if (!devices_.contains(about.st_dev)) // a device's number can change with each mount, but its first folder stays
+    devices_[about.st_dev] = {inside.empty() ? std::nullopt : std::optional{crc32c(as_bytes(inside))},
+                              has_stable_inodes(disk_path(inside))};
+  stack_.push_back({inside, about, plan_.extra_paths.size(), emptied_.size()});
   return {};
 }
 
@@ -98,6 +106,7 @@ status folder_planner::leave() {
   stack_.pop_back();
   if (options_.deletes)
     WEIR_CHECK(find_extra_paths(folder));
+  walk_.next();
   if (stack_.empty()) {
     plan_.excluded_files = static_cast<std::uint64_t>(std::ranges::count_if(excluded_, is_file_path));
     std::ranges::move(excluded_, std::back_inserter(plan_.extra_paths));
@@ -165,8 +174,8 @@ status folder_planner::visit_folder(const std::string& inside, const struct stat
     mounts_.note_device_change(inside + "/");
   if (const auto why = mounts_.left_out(inside + "/"))
     return leave_out(*why, inside);
-  if (is_data_folder(disk))
-    return leave_out(remark::data_folder, inside);
+  if (const auto why = walk_.why_unstored())
+    return leave_out(*why == unstored_folder::snapshot ? remark::snapshot : remark::data_folder, inside);
   if (vaults::is_vault_folder(disk))
     return leave_out(remark::vault, inside);
   if (options_.limits.exclude_caches && is_cache_folder(disk))
@@ -231,7 +240,7 @@ status folder_planner::find_extra_paths(const open_folder& folder) {
     path.resize(std::min(slash, path.size()));
     // A name that is both a file and a folder is met twice.
     WEIR_TRY(const auto met, slash == std::string::npos ? std::optional<stored_file>{} : stored_.find(path));
-    if (!met && !std::ranges::binary_search(folder.names, local_name(path.substr(prefix.size()))))
+    if (!met && !walk_.has_name(local_name(path.substr(prefix.size()))))
       WEIR_CHECK(add_extra_paths(path));
     after = std::move(path.append(slash == std::string::npos ? "" : "/\xff")); // no UTF-8 text has this byte
   }
@@ -279,34 +288,45 @@ planned_file folder_planner::describe(file_kind kind, const std::string& inside,
   f.mode = about.st_mode & ALLPERMS;
   if (f.size > 0)
     f.change_stamp = change_stamp_of(about);
-  auto found = read_extra_attributes(f.disk_path, about);
+  if (f.size > 0 && about.st_nlink > 1)
+    f.hard_link = std::to_string(about.st_dev) + " " + f.change_stamp;
+  auto found = read_extra_attributes(f.disk_path, about, devices_.at(f.place.device).volume);
   f.attributes = std::move(found.text);
   if (!found.dropped.empty())
     observer_.note(remark::dropped_attributes, inside);
   return f;
 }
 
+bool folder_planner::has_same_stamp(const planned_file& f, const stored_file& stored) const {
+  const auto time_size = f.change_stamp.find('/') + 1;
+  return f.change_stamp.empty() || stored.change_stamp == f.change_stamp
+         || (!devices_.at(f.place.device).has_stable_inodes
+             && stored.change_stamp.starts_with(f.change_stamp.substr(0, time_size)));
+}
+
 /// A file of the same size counts as unchanged if its times are the recorded ones, or else its CID.
-result<bool> folder_planner::has_same_bytes(planned_file& f, const stored_file& stored) const {
+result<bool> folder_planner::has_same_bytes(planned_file& f, const stored_file& stored) {
   if (stored.is_lost || stored.size != f.size || stored.is_link != (f.kind == file_kind::link))
     return false;
   const bool was_busy = stored.change_stamp == busy_stamp;
   if (f.size == 0)
     return !was_busy;
   const bool has_same_times =
-      !was_busy
-      && is_unchanged_by_times(stored.mtime == f.mtime, f.change_stamp.empty() || stored.change_stamp == f.change_stamp,
-                               options_.ignore_ctime);
+      !was_busy && is_unchanged_by_times(stored.mtime == f.mtime, has_same_stamp(f, stored), options_.ignore_ctime);
   if (has_same_times && !options_.checksum && !stored.is_link)
     return true;
   if (options_.estimates)
     return has_same_times;
+  if (!f.cid.empty() && f.chunker == stored.chunker) // another of its names was read
+    return f.cid == stored.cid;
   f.chunker = stored.chunker;
   auto hashed = cid_of(f, [this] { return observer_.is_cancelled(); });
   f.needs_upload = !hashed && hashed.error().code == errc::changed;
   if (f.needs_upload)
     return false;
   WEIR_TRY(f.cid, std::move(hashed));
+  if (!f.hard_link.empty() && linked_cids_.size() < max_hard_links)
+    linked_cids_[f.hard_link] = {f.cid, f.chunker};
   return f.cid == stored.cid;
 }
 
@@ -315,14 +335,15 @@ status folder_planner::add(planned_file f) {
   const bool was_busy = known && known->change_stamp == busy_stamp;
   f.stores_busy = options_.stores_busy && (options_.keeps_versions || !known || was_busy);
   f.needs_upload = known && known->is_lost; // another entry with these bytes may share the damage
+  if (const auto hashed = linked_cids_.find(f.hard_link); hashed != linked_cids_.end())
+    std::tie(f.cid, f.chunker) = std::tie(hashed->second.cid, hashed->second.chunker);
   WEIR_TRY(const bool is_same, known ? has_same_bytes(f, *known) : false);
   WEIR_TRY(f.displaces, !is_same || options_.deletes ? check_displacement(f) : false);
   if (is_same && !f.displaces) {
     plan_.unchanged += f.is_parent ? 0 : 1;
     const bool has_new_metadata = (f.mode && (known->mode != std::uint64_t{*f.mode} || known->mtime != f.mtime))
                                   || known->attributes != f.attributes;
-    f.is_restamped = !has_new_metadata && (was_busy || !options_.ignore_ctime) && !f.change_stamp.empty()
-                     && known->change_stamp != f.change_stamp;
+    f.is_restamped = !has_new_metadata && (was_busy || !options_.ignore_ctime) && !has_same_stamp(f, *known);
     f.source = f.path;
     f.source_etag = known->etag;
     f.content_type = known->content_type;
@@ -330,8 +351,11 @@ status folder_planner::add(planned_file f) {
       plan_.copies.push_back(std::move(f));
     return {};
   }
-  if (f.kind == file_kind::file && ::faccessat(AT_FDCWD, f.disk_path.c_str(), R_OK, AT_EACCESS) != 0)
-    return os_error(errno, "The path cannot be read", f.disk_path);
+  if (f.kind == file_kind::file && ::faccessat(AT_FDCWD, f.disk_path.c_str(), R_OK, AT_EACCESS) != 0) {
+    const int failure = errno;
+    plan_.unstored.emplace(f.size, f.mtime);
+    return os_error(failure, "The path cannot be read", f.disk_path);
+  }
   plan_.files.push_back(std::move(f));
   return {};
 }

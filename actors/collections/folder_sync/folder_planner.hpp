@@ -3,7 +3,10 @@
 // deletes. Besides the plan, it keeps only the names of the folders on its current path.
 #include "actors/collections/folder_sync/mount_history.hpp"
 #include "actors/collections/folder_sync/planned_file.hpp"
+#include "storage/import/folder_walker.hpp"
 #include "storage/import/ignore_rules.hpp"
+
+#include <set>
 
 namespace weir::folder_sync {
 
@@ -70,6 +73,8 @@ struct sync_plan {
   std::optional<std::vector<std::string>> mount_points; ///< for the record of the run; set when the walk has ended
   std::vector<std::string> mounted_folders;             ///< have stored files, and are left out as mount points
   std::uint64_t excluded_files = 0;                     ///< those of `extra_paths` that are excluded
+  /// The sizes and times of the files that are not stored, because one may be a stored file under a new name.
+  std::set<std::pair<std::uint64_t, std::string>> unstored;
 
   std::uint64_t extra_files() const;
 };
@@ -88,9 +93,17 @@ private:
   struct open_folder {
     std::string inside; ///< empty, or with a slash at its end
     struct stat about {};
-    std::vector<std::string> names; ///< sorted
-    std::size_t first_extra = 0, first_emptied = 0, next = 0;
+    std::size_t first_extra = 0, first_emptied = 0;
     bool has_entries = false, has_files = false;
+  };
+
+  /// A file system or a subvolume that the walk has entered.
+  struct source_device {
+    std::optional<std::uint32_t> volume; ///< see `extra_attributes`
+    bool has_stable_inodes = true;
+  };
+  struct known_cid {
+    std::string cid, chunker;
   };
 
   std::string disk_path(std::string_view inside) const;
@@ -109,7 +122,8 @@ private:
   result<bool> has_stored_files(const std::string& inside) const;
   planned_file describe(file_kind kind, const std::string& inside, const struct stat& about);
   status add(planned_file f);
-  result<bool> has_same_bytes(planned_file& f, const stored_file& stored) const;
+  bool has_same_stamp(const planned_file& f, const stored_file& stored) const;
+  result<bool> has_same_bytes(planned_file& f, const stored_file& stored);
   result<bool> check_displacement(const planned_file& f);
   void record(const std::string& inside, const status& outcome);
 
@@ -117,6 +131,9 @@ private:
   const collection_listing& stored_;
   walk_observer& observer_;
   sync_plan& plan_;
+  folder_walker walk_;
+  std::map<dev_t, source_device> devices_;
+  std::map<std::string, known_cid> linked_cids_; ///< by `hard_link`
   mount_table mounts_;
   mount_history history_;
   std::vector<open_folder> stack_;

@@ -47,7 +47,7 @@ mount_table::mount_table(std::string source, folder_limits limits) : source_{std
 
 /// A line is "ID PARENT DEVICE ROOT MOUNT_POINT OPTIONS... - TYPE SOURCE OPTIONS". A later mount hides an earlier one.
 bool mount_table::read() {
-  constexpr std::size_t mount_point_field = 4;
+  constexpr std::size_t device_field = 2, mount_point_field = 4;
   std::error_code missing;
   served_.clear();
   top_ = (std::filesystem::canonical(source_, missing) / "").string();
@@ -55,9 +55,21 @@ bool mount_table::read() {
   struct statx own {};
   if (missing || !list || read_cached_status(top_, own) != 0)
     return false;
+  struct listed_mount {
+    std::string line, device, path;
+  };
+  std::vector<listed_mount> all;
+  listed_mount of_source;
   for (std::string line; std::getline(list, line);) {
     const auto fields = split_views(line, ' ');
-    const auto path = fields.size() > mount_point_field ? unescape_mount_path(fields[mount_point_field]) : "";
+    if (fields.size() <= mount_point_field)
+      continue;
+    const auto& added =
+        all.emplace_back(line, std::string{fields[device_field]}, unescape_mount_path(fields[mount_point_field]));
+    if (top_.starts_with(added.path == "/" ? "/" : added.path + "/") && added.path.size() >= of_source.path.size())
+      of_source = added;
+  }
+  for (const auto& [line, device, path] : all) {
     if (depends_on_server(line) && !top_.starts_with(path + "/"))
       served_.push_back(path + "/");
     if (path.size() <= top_.size() || !path.starts_with(top_))
@@ -66,8 +78,11 @@ bool mount_table::read() {
     const int failure = read_cached_status(path, about);
     if (failure == ENOENT || failure == ENOTDIR || (failure == 0 && !S_ISDIR(about.stx_mode)))
       continue;
+    // Each subvolume of Btrfs states a device of its own, but the list has that of their file system.
     const bool is_other =
-        failure != 0 || about.stx_dev_major != own.stx_dev_major || about.stx_dev_minor != own.stx_dev_minor;
+        failure != 0
+        || (device != of_source.device
+            && (about.stx_dev_major != own.stx_dev_major || about.stx_dev_minor != own.stx_dev_minor));
     auto& why = mounts_[path.substr(top_.size()) + "/"] = std::nullopt;
     if (is_other && line.find(" - fuse.weir ") != std::string::npos)
       why = remark::own_mount;

@@ -14,6 +14,7 @@ enum class remark : std::uint8_t {
   vault,
   own_mount,
   other_file_system,
+  snapshot,
   cache,
   special_file,
   skipped_link,

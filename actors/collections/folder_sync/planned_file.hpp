@@ -15,6 +15,9 @@ inline constexpr std::string_view change_stamp_header = "x-amz-meta-weir-change"
 /// The change stamp of a busy version: its file was rewritten while it was read, so its bytes may be inconsistent.
 inline constexpr std::string_view busy_stamp = "busy";
 
+/// A run remembers so many files with several names. It reads others once for each name.
+inline constexpr std::size_t max_hard_links = 100'000;
+
 enum class file_kind : std::uint8_t { file, link, folder };
 using weir::file_change;
 
@@ -46,6 +49,7 @@ struct planned_file {
   bool stores_busy = false;               ///< its second read counts even if the file is rewritten meanwhile
   bool is_retry = false;                  ///< it was rewritten during its first read
   file_change change = file_change::none; ///< during its last read
+  std::string hard_link{};                ///< is the same for the names of one version of a file; empty if it has one
 
   /// Whether its bytes come from an entry at another path.
   bool is_copy() const { return !source.empty() && source != path; }

@@ -29,6 +29,8 @@ std::string heading_of(remark what, std::uint64_t count) {
   switch (what) {
   case remark::cache:
     return "Left out " + number("cache", "caches") + ": ";
+  case remark::snapshot:
+    return "Left out " + number("read-only snapshot", "read-only snapshots") + ": ";
   case remark::special_file:
     return "Skipped sockets, pipes and devices: ";
   case remark::skipped_link:

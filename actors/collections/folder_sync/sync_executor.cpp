@@ -1,6 +1,7 @@
 #include "actors/collections/folder_sync/sync_executor.hpp"
 
 #include "actors/collections/folder_sync/continued_files.hpp"
+#include "actors/model/contents/entry_chunker.hpp"
 
 #include <algorithm>
 
@@ -103,12 +104,32 @@ void sync_executor::add_to_totals(const sync_plan& plan) {
     }
 }
 
-/// Copies come first, while their sources are unchanged.
+/// The further names of a file come last, and share the content of its first.
 task<nothing> sync_executor::store_planned() {
+  const auto is_first_name = [this](const planned_file& f) {
+    if (f.hard_link.empty() || f.displaces || !options_.reuses_bytes || options_.dry_run)
+      return true;
+    return linked_paths_.size() < max_hard_links ? linked_paths_.try_emplace(f.hard_link).second
+                                                 : !linked_paths_.contains(f.hard_link);
+  };
+  std::vector<planned_file> further;
+  for (auto& f : std::exchange(plan_.files, {}))
+    (is_first_name(f) ? plan_.files : further).push_back(std::move(f));
   if (options_.reuses_bytes)
     WEIR_CO_CHECK(finder_.find_copies(plan_, options_.plan.keeps_versions));
   if (options_.dry_run)
     co_return nothing{};
+  WEIR_AWAIT_CHECK(store_files());
+  for (auto& f : further) {
+    f.source = linked_paths_.at(f.hard_link);
+    (f.source.empty() ? plan_.files : plan_.copies).push_back(std::move(f));
+  }
+  WEIR_AWAIT_CHECK(store_files());
+  co_return nothing{};
+}
+
+/// Copies come first, while their sources are unchanged.
+task<nothing> sync_executor::store_files() {
   WEIR_AWAIT_CHECK(copy_planned());
   auto files = std::exchange(plan_.files, {});
   if (!files.empty())
@@ -162,7 +183,15 @@ void sync_executor::count_dry_run() {
   totals_.deleted = plan_.extra_files();
 }
 
+/// A file that has changed since it was planned is not the version that its other names were planned with.
+void sync_executor::note_stored_name(const planned_file& f) {
+  const auto found = linked_paths_.find(f.hard_link);
+  if (found != linked_paths_.end() && f.change == file_change::none && f.hard_link.ends_with(" " + f.change_stamp))
+    found->second = f.path;
+}
+
 void sync_executor::count_copied(const planned_file& f) {
+  note_stored_name(f);
   if (f.is_copy())
     ++totals_.files;
   else if (!f.is_parent && !f.is_restamped)
@@ -198,11 +227,13 @@ void sync_executor::on_done(const planned_file& f, const status& stored) {
   advance(f);
   if (!stored) {
     spare_old_path(f);
+    has_continued_file_ = has_continued_file_ || is_continued(stored.error().message);
     if (!has_vanished(f.disk_path, f.place, stored.error()))
       plan_.failures.push_back(failure_of(f.disk_path, stored.error()));
     return;
   }
   totals_.files += f.is_parent ? 0 : 1;
+  note_stored_name(f);
   if (f.change != file_change::none)
     notes_.add(f.change == file_change::grown ? remark::grown : remark::busy, inside_of(f));
 }
@@ -218,16 +249,18 @@ std::string sync_executor::inside_of(const planned_file& f) const {
 }
 
 void sync_executor::spare_old_path(const planned_file& f) {
-  unstored_.emplace(f.size, f.mtime);
+  plan_.unstored.emplace(f.size, f.mtime);
   unstored_sources_.insert(f.source);
 }
 
-/// Whether the path may be the old one of a moved file that is not stored at its new one.
+/// Whether the path may be the old one of a moved file that is not stored at its new one. A file that takes several
+/// runs may have changed too, so any large one can be its old version.
 bool sync_executor::may_be_old_path(const std::string& path) const {
-  if (unstored_.empty())
+  if (plan_.unstored.empty())
     return false;
   const auto old = sink_.find(path);
-  return unstored_sources_.contains(path) || !old || (*old && unstored_.contains({(*old)->size, (*old)->mtime}));
+  return unstored_sources_.contains(path) || !old || (*old && plan_.unstored.contains({(*old)->size, (*old)->mtime}))
+         || (*old && has_continued_file_ && (*old)->size >= min_large_file);
 }
 
 /// `has_source` is false if the folder or its disk has gone during the run.

@@ -61,10 +61,12 @@ private:
   void estimate_totals();
   void add_to_totals(const sync_plan& plan);
   task<nothing> store_planned();
+  task<nothing> store_files();
   task<nothing> copy_planned();
   task<nothing> remove_extra_paths();
   status check_deletion();
   void count_dry_run();
+  void note_stored_name(const planned_file& f);
   void count_copied(const planned_file& f);
   void advance(const planned_file& f);
   void spare_old_path(const planned_file& f);
@@ -80,10 +82,10 @@ private:
   sync_totals totals_;
   job_progress progress_;
   run_notes notes_;
-  std::vector<bool> matched_; ///< for each exclude pattern
-  // Of the files that are not stored: their sizes and times, and the entries that they were to be copied from.
-  std::set<std::pair<std::uint64_t, std::string>> unstored_;
-  std::set<std::string> unstored_sources_;
+  std::vector<bool> matched_;                       ///< for each exclude pattern
+  std::set<std::string> unstored_sources_;          ///< the entries that files were to be copied from, which failed
+  bool has_continued_file_ = false;                 ///< one that is larger than the disk is not stored yet
+  std::map<std::string, std::string> linked_paths_; ///< by `hard_link`: the name that was stored, or empty until then
 };
 
 } // namespace weir::folder_sync

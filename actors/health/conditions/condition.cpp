@@ -108,6 +108,8 @@ std::span<const condition_kind> condition_kinds() {
        "Check the URL in `alert-url`. The node keeps the alerts and retries."},
       {source_absent, "source-absent", notice, "A source is absent.",
        "Connect or mount it when it is at hand. A job tries again every hour."},
+      {source_shrunk, "source-shrunk", notice, "A backup has shrunk to next to nothing.",
+       "Check the program that writes its files. The notice ends by itself after 14 runs."},
       {data_waiting, "data-waiting", notice, "Data waits for its copies.",
        "The node retries by itself. `weir explain NAME` has the details."},
   });

@@ -57,6 +57,7 @@ enum class condition_code : std::uint8_t {
   heartbeat_failing,
   alerts_failing,
   source_absent,
+  source_shrunk,
   data_waiting,
 };
 

@@ -15,6 +15,7 @@
 #include "actors/recovery/runs/whole_runs.hpp"
 #include "messages/types/text.hpp"
 #include "messages/types/times.hpp"
+#include "messages/types/units.hpp"
 
 #include <algorithm>
 #include <set>
@@ -128,6 +129,31 @@ private:
     return loss.linked_folders.empty() && loss.mounted_folders.empty() ? status{} : add_loss(subject, of_folders);
   }
 
+  /// The rule for losses needs many files, and a dump is only one.
+  status add_shrinking(const attention_item& subject, const collection_id& id) {
+    constexpr std::size_t compared_runs = 14;
+    constexpr std::uint64_t min_size = 1024, min_factor = 100;
+    std::vector<sync_run> runs;
+    const auto take = [&runs](stored<sync_run> row) {
+      if (row.value.is_backup && row.value.has_totals && collections::has_reached_end(row.value))
+        runs.push_back(std::move(row.value));
+      return runs.size() <= compared_runs;
+    };
+    WEIR_CHECK(state_.each<sync_run>(take, {records::encode_prefix(id), {}}));
+    const auto larger = std::ranges::find_if(
+        runs, [&](const sync_run& run) { return run.size >= min_size && run.size / min_factor > runs.front().size; });
+    if (larger == runs.end())
+      return {};
+    WEIR_TRY(auto made, owned_condition(state_, source_shrunk, subject));
+    made.problem = {errc::changed, "Its files have " + size_text(runs.front().size) + " now, and had "
+                                       + size_text(larger->size) + " in " + subject.name + "@"
+                                       + exact_time_text(larger->ended) + "."};
+    made.collection = made.name;
+    made.count = 1;
+    found_.conditions.push_back(std::move(made));
+    return {};
+  }
+
   status add_loss(const attention_item& subject, const coverage_loss& loss) {
     WEIR_TRY(const auto spared, state_.find<sync_run>({collection_id{subject.subject}, ~loss.spared_run}));
     WEIR_TRY(auto made, owned_condition(state_, backup_covers_less, subject));
@@ -200,10 +226,11 @@ private:
     WEIR_TRY(const auto marks, collections::marks_of(state_, c.id));
     if (marks.loss.is_open())
       WEIR_CHECK(add_losses(b.subject, marks.loss));
+    else
+      WEIR_CHECK(add_shrinking(b.subject, c.id));
     const auto own = std::ranges::find_if(jobs_, [&c](const queue::queue_job& job) {
       const auto& s = job.settings;
-      return s.kind == "folder" && s.no_watch && s.deletes && job.owner == c.owner && s.target == c.name
-             && (s.every != 0 || !s.at.empty());
+      return s.is_backup() && job.owner == c.owner && s.target == c.name && (s.every != 0 || !s.at.empty());
     });
     const auto* job = own == jobs_.end() ? nullptr : &*own;
     WEIR_TRY(const auto policy, collections::policy_of(state_, c.id));

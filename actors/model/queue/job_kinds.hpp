@@ -26,7 +26,7 @@ inline constexpr std::array job_kinds{
     job_kind{.name = "pin", .settings = "source keep", .is_for_users = true},
     job_kind{.name = "folder",
              .settings = "source target exclude delete deleteExcluded allowEmpty expectEvery excludeCaches "
-                         "oneFileSystem noWatch",
+                         "oneFileSystem noWatch ignoreCtime",
              .placement = job_placement::one_member},
     job_kind{.name = "rescan", .settings = "source exclude delete deleteExcluded allowEmpty expectEvery maxWait"},
 };

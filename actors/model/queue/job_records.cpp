@@ -36,13 +36,6 @@ status write_job(const records::reader& state, const queue_job& job, transaction
   return {};
 }
 
-result<transaction_builder> changed_job(const records::reader& state, const queue_job& job) {
-  transaction_builder t;
-  WEIR_CHECK(write_job(state, job, t));
-  t.say(event_kind::queue_changed, job.name, job.owner, {fact("kind", job.settings.kind)});
-  return t;
-}
-
 /// Keeps an earlier time.
 void make_due(queue_job& job, std::int64_t at_ms, const std::string& trigger) {
   if (job.due.value == 0 || at_ms < job.due.value) {
@@ -84,6 +77,7 @@ status check_kind_settings(const job_kind& kind, const job_settings& s) {
                                     {"excludeCaches", s.exclude_caches},
                                     {"oneFileSystem", s.one_file_system},
                                     {"noWatch", s.no_watch},
+                                    {"ignoreCtime", s.ignore_ctime},
                                     {"allowEmpty", s.allow_empty},
                                     {"maxWait", s.max_wait != job_settings::default_max_wait && s.max_wait != 0},
                                     {"expectEvery", s.expect_every.is_stated()}})
@@ -124,6 +118,13 @@ result<transaction_builder> with_failure_alert(const records::reader& state, con
 }
 
 } // namespace
+
+result<transaction_builder> changed_job(const records::reader& state, const queue_job& job) {
+  transaction_builder t;
+  WEIR_CHECK(write_job(state, job, t));
+  t.say(event_kind::queue_changed, job.name, job.owner, {fact("kind", job.settings.kind)});
+  return t;
+}
 
 status check_job(const queue_job& job) {
   constexpr std::uint64_t max_seconds = 3650ULL * 24 * 3600, min_user_interval = 60;
@@ -301,7 +302,8 @@ result<transaction_builder> finish_run(const records::reader& state, const job_k
   run.value.left_out = failure.left_out;
   job.running = false;
   job.failures = outcome == "failed" && run.value.trigger == "retry" ? job.failures + 1 : outcome == "failed" ? 1 : 0;
-  job.forces_deletions = job.forces_deletions && outcome != "done";
+  if (job.forces_deletions && outcome == "done") // both are for one run of a backup
+    job.forces_deletions = job.settings.allow_empty = false;
   if (failure.lacks_source)
     make_due(job, now.value + source_retry_ms, "source");
   const bool may_retry = job.failures > 0 && !(failure.lacks_source && run.value.trigger == "source");

@@ -46,6 +46,8 @@ result<std::vector<queue_run>> runs_of(const records::reader& state, const job_k
 /// The job's last failed run, if it is not paused and has failed with all its retries, or four times in a row.
 result<std::optional<queue_run>> lasting_failure(const records::reader& state, const queue_job& job);
 
+/// Writes the record as it is.
+result<transaction_builder> changed_job(const records::reader& state, const queue_job& job);
 /// Creates the job, or gives an existing one these settings.
 result<transaction_builder> put_job(const records::reader& state, const queue_job& wanted, unix_ms now);
 result<transaction_builder> set_paused(const records::reader& state, const job_key& key, bool paused);

@@ -171,6 +171,10 @@ result<int> run(context& c) {
   }
   if (given.has("delete-excluded"))
     member_at(body, "deleteExcluded") = json::scalar(given.get("delete-excluded") == "true");
+  if (given.has("ignore-ctime"))
+    member_at(body, "ignoreCtime") = json::scalar(given.get("ignore-ctime") == "true");
+  if (given.has("allow-empty"))
+    member_at(body, "allowEmpty") = json::scalar(true);
   if (given.has("expect-every"))
     member_at(body, "expectEvery") = json_string(given.get("expect-every"));
   if (given.has("allow-deletions"))
@@ -192,6 +196,8 @@ result<int> run(context& c) {
           fill(job["at"].text.empty() ? "Backing up {source} to the collection {target}, now and then once a day."
                                       : "Backing up {source} to the collection {target}, now and every day at {at}.",
                job));
+  if (job.has("movedFrom"))
+    c.note(fill("The backup has moved from {movedFrom}, and keeps its settings and its history.", job));
   for (const auto& path : job["leftOut"].items)
     c.note(weir::folder_sync::left_out_note(weir::folder_sync::remark::other_file_system, printable(path.text)));
   if (!job["exclude"].items.empty())
@@ -221,7 +227,8 @@ std::vector<command> backup_commands() {
            "Back up a folder of the node's machine, or with --from-here of this one, now and every day. The collection "
            "NAME mirrors it, and keeps "
            "replaced and deleted files as versions. Caches and other file systems are left out. A run that the machine "
-           "has missed is made up. Repeat the command to change the time or the excludes.",
+           "has missed is made up. Repeat the command to change the time or the excludes. With NAME, another DIR moves "
+           "the backup.",
            "~ --at 02:00",
            backup_command::run,
            {{"at", "HH:MM",
@@ -240,6 +247,12 @@ std::vector<command> backup_commands() {
              false,
              {"true", "false"}},
             {"allow-deletions", "", "start although the collection has files that DIR lacks, and delete them"},
+            {"allow-empty", "", "let this one run mirror folders that have no files left"},
+            {"ignore-ctime",
+             "true|false",
+             "trust size and modification time, where change times are not stable",
+             false,
+             {"true", "false"}},
             {"allow-name", "", "accept a new NAME that looks like a folder or the rest of an option"},
             {"on-node", "", "back up the node's DIR although this command sees another folder there"},
             {"from-here", "", "back up DIR of this machine with a systemd user timer; --at is then in its time zone"},

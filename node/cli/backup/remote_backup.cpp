@@ -36,39 +36,81 @@ namespace remote_backup {
 namespace fs = std::filesystem;
 
 struct settings {
-  std::string source;     ///< a canonical path
-  std::string unit;       ///< the name of its timer, which is derived from the source
+  std::string source;     ///< a `typed_source`
+  std::string unit;       ///< the name of its timer, which is derived from its first source
   fs::path file;          ///< that has the following
   std::string collection; ///< its id, so that another login cannot send the files to another account; empty if new
   std::string at;
   std::vector<std::string> exclude;
   bool delete_excluded = false;
   std::string api, key; ///< an append-only key, and the node that it is for; empty if the timer uses the login
+  bool ignore_ctime = false;
+  std::string moved_from{}; ///< set while a command gives the backup another folder
 };
 
-/// Those of a new backup if the folder has none.
-result<settings> load(const std::string& folder) {
-  constexpr std::size_t hash_digits = 12;
-  std::error_code ignored;
-  settings s{(fs::weakly_canonical(folder, ignored) / "").parent_path().string()};
-  s.unit = "weir-backup-" + to_hex(sha2_256(as_bytes(s.source))).substr(0, hash_digits);
-  WEIR_TRY(const auto config, default_config_file());
-  s.file = config.parent_path() / "backups" / (s.unit + ".json");
-  if (!fs::exists(s.file, ignored))
-    return s;
-  WEIR_TRY(const auto text, read_small_file(s.file));
+result<settings> read_settings_file(const fs::path& file) {
+  WEIR_TRY(const auto text, read_small_file(file));
   const auto saved = json::parse(text).value_or({});
-  s.collection = saved["collection"].text;
-  s.at = saved["at"].text;
+  settings s{saved["source"].text, file.stem().string(), file, saved["collection"].text, saved["at"].text};
   s.api = saved["api"].text;
   s.key = saved["key"].text;
   s.delete_excluded = saved["deleteExcluded"].boolean();
+  s.ignore_ctime = saved["ignoreCtime"].boolean();
   for (const auto& pattern : saved["exclude"].items)
     s.exclude.push_back(pattern.text);
   if (s.collection.empty())
     return fail(errc::invalid_argument, "The backup's settings are damaged. Remove the file, and set it up again.",
-                s.file.string());
+                file.string());
   return s;
+}
+
+/// The backups whose settings are in the same folder as `file`, and can be read.
+std::vector<settings> saved_beside(const fs::path& file) {
+  std::vector<settings> all;
+  std::error_code failed;
+  for (fs::directory_iterator at{file.parent_path(), failed}; !failed && at != end(at); at.increment(failed))
+    if (auto s = at->path().extension() == ".json" ? read_settings_file(at->path()) : fail(errc::not_found))
+      all.push_back(*std::move(s));
+  return all;
+}
+
+void move_source(settings& s, const std::string& source) {
+  for (auto& pattern : s.exclude)
+    pattern = moved_pattern(pattern, s.source, source);
+  s.source = source;
+}
+
+/// Those of a new backup if the folder has none. A path with a link replaces another path of the same folder.
+result<settings> load(const std::string& folder) {
+  constexpr std::size_t hash_digits = 12;
+  settings made{typed_source(folder).string()};
+  WEIR_TRY(const auto config, default_config_file());
+  std::error_code ignored;
+  for (made.unit = made.source; made.file.empty() || fs::exists(made.file, ignored);) { // a moved backup keeps its name
+    if (!made.file.empty())
+      WEIR_CHECK(read_settings_file(made.file));
+    made.unit = "weir-backup-" + to_hex(sha2_256(as_bytes(made.unit))).substr(0, hash_digits);
+    made.file = config.parent_path() / "backups" / (made.unit + ".json");
+  }
+  auto all = saved_beside(made.file);
+  if (const auto same = std::ranges::find(all, made.source, &settings::source); same != all.end())
+    return *same;
+  const auto other =
+      std::ranges::find_if(all, [&](const settings& s) { return fs::equivalent(s.source, made.source, ignored); });
+  if (other != all.end() && fs::canonical(made.source, ignored) != made.source)
+    move_source(*other, made.source);
+  return other != all.end() ? *other : made;
+}
+
+/// Takes the settings and the timer of this machine's backup to the named collection, if it has one.
+void adopt_named_backup(context& c, settings& s, const std::string& name) {
+  const auto all = s.collection.empty() && !name.empty() ? saved_beside(s.file) : std::vector<settings>{};
+  const auto named = all.empty() ? json::value{} : folder_sync::read_settings(c, name).value_or({});
+  if (const auto found = std::ranges::find(all, named["id"].text, &settings::collection); found != all.end()) {
+    const auto source = std::exchange(s, *found).source;
+    s.moved_from = s.source;
+    move_source(s, source);
+  }
 }
 
 json::value to_json(const settings& s) {
@@ -76,7 +118,8 @@ json::value to_json(const settings& s) {
                        {"collection", s.collection},
                        {"at", s.at},
                        {"exclude", json::array_of(s.exclude)},
-                       {"deleteExcluded", s.delete_excluded}});
+                       {"deleteExcluded", s.delete_excluded},
+                       {"ignoreCtime", s.ignore_ctime}});
 }
 
 /// As HH:MM. Without a text it is the present time, at which this machine is evidently on.
@@ -94,12 +137,13 @@ result<std::string> daily_time(const std::string& text) {
 status apply_request(settings& s, const json::value& wanted) {
   WEIR_TRY(s.at, daily_time(wanted["at"].text.empty() ? s.at : wanted["at"].text));
   s.delete_excluded = wanted.has("deleteExcluded") ? wanted["deleteExcluded"].boolean() : s.delete_excluded;
+  s.ignore_ctime = wanted.has("ignoreCtime") ? wanted["ignoreCtime"].boolean() : s.ignore_ctime;
   if (wanted.has("exclude"))
     s.exclude.clear();
   const auto patterns = [&](const char* field) {
     std::vector<std::string> found;
     for (const auto& pattern : wanted[field].items)
-      found.push_back(with_canonical_source(pattern.text, s.source));
+      found.push_back(with_source_spelling(pattern.text, s.source));
     return found;
   };
   std::ranges::copy(patterns("exclude"), std::back_inserter(s.exclude));
@@ -116,6 +160,8 @@ parsed sync_arguments(const context& c, const settings& s, std::initializer_list
     made.options[name] = {""};
   for (const char* name : switches)
     made.options[name] = {""};
+  if (s.ignore_ctime)
+    made.options["ignore-ctime"] = {""};
   for (const auto& common : common_options())
     if (c.given().has(common.name))
       made.options[common.name] = c.given().all(common.name);
@@ -135,7 +181,7 @@ status check_takeover(context& c, const settings& s, const json::value& collecti
   std::ostringstream unused;
   context preview{sync, sync_arguments(c, s, {"dry-run", "force", "allow-empty"}), unused, unused};
   WEIR_TRY(const auto missing, folder_sync::find_deletions(preview));
-  if (missing.empty())
+  if (missing.size() <= (s.moved_from.empty() ? 0 : collection["entries"].u64().value_or(0) / 2))
     return {};
   return fail(errc::precondition,
               "The folder lacks " + std::to_string(missing.size()) + " of the collection's files, such as " + missing[0]
@@ -161,7 +207,7 @@ result<json::value> prepare_collection(context& c, settings& s, const json::valu
   }
   WEIR_TRY(auto collection, std::move(found));
   const bool is_same = std::exchange(s.collection, collection["id"].text) == collection["id"].text;
-  if (!is_same)
+  if (!is_same || !s.moved_from.empty())
     WEIR_CHECK(check_takeover(c, s, collection, is_named));
   auto change = json::object();
   if (collection["versioning"].text != "on")
@@ -239,8 +285,10 @@ result<int> run_once(context& c, const settings& s) {
   auto arguments = sync_arguments(c, s, {});
   if (s.delete_excluded)
     arguments.options["delete-excluded"] = {""};
-  if (c.given().has("allow-deletions"))
+  if (c.given().has("allow-deletions") || c.given().has("allow-empty"))
     arguments.options["force"] = {""};
+  if (c.given().has("allow-empty"))
+    arguments.options["allow-empty"] = {""};
   const auto sync = sync_command();
   context run{sync, std::move(arguments), c.out(), c.err()};
   return folder_sync::run(run, true);
@@ -268,6 +316,7 @@ json::value read_remote_backup(const std::string& source) {
 
 result<int> preview_backup_run(context& c, const json::value& job) {
   remote_backup::settings s{.source = job["source"].text, .collection = job["target"].text};
+  s.ignore_ctime = job["ignoreCtime"].boolean();
   for (const auto& pattern : job["exclude"].items)
     s.exclude.push_back(pattern.text);
   if (!s.exclude.empty())
@@ -287,6 +336,7 @@ result<int> set_up_remote_backup(context& c, const json::value& wanted) {
   if (std::error_code ignored; !std::filesystem::is_directory(s.source, ignored) || !is_utf8(s.source))
     return fail(errc::invalid_argument, "DIR must be a folder whose path is UTF-8.", printable(c.argument(0)));
   WEIR_CHECK(check_outside_data_folders(s.source));
+  remote_backup::adopt_named_backup(c, s, wanted["name"].text);
   auto dropped = wanted.has("exclude") ? s.exclude : std::vector<std::string>{};
   WEIR_CHECK(remote_backup::apply_request(s, wanted));
   remote_backup::use_saved_key(c, s);
@@ -312,6 +362,8 @@ result<int> set_up_remote_backup(context& c, const json::value& wanted) {
   c.print(shown, fill(timer ? "Backing up {source} to the collection {target}, now and every day at {at}."
                             : "Backing up {source} to the collection {target}.",
                       shown));
+  if (!s.moved_from.empty())
+    c.note("The backup has moved from " + s.moved_from + ", and keeps its settings and its history.");
   if (timer)
     c.note("`journalctl --user -u " + s.unit + "` shows the daily runs.");
   c.note(fill("The node expects a run every {expectEvery}. If this machine is off for longer, pass --expect-every.",
@@ -325,8 +377,8 @@ result<int> set_up_remote_backup(context& c, const json::value& wanted) {
 }
 
 result<int> run_remote_backup(context& c, const std::string& source) {
-  for (const char* name :
-       {"at", "expect-every", "exclude", "ignore-file", "add-exclude", "remove-exclude", "delete-excluded", "on-node"})
+  for (const char* name : {"at", "expect-every", "exclude", "ignore-file", "add-exclude", "remove-exclude",
+                           "delete-excluded", "ignore-ctime", "on-node"})
     if (c.given().has(name) || c.given().arguments.size() > 1)
       return fail(errc::usage, "--once uses the saved settings. To change them, repeat the command without --once.");
   WEIR_TRY(const auto s, remote_backup::load(source));

@@ -1,9 +1,13 @@
 // weir mount: a data set or a collection as a read-only FUSE file system.
+#include "actors/collections/folder_sync/mount_table.hpp"
 #include "node/cli/datasets/collection_files.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/datasets/dataset_files.hpp"
+#include "node/cli/support/run_program.hpp"
+#include "node/support/backup_source.hpp"
 #include "storage/datasets/file_list.hpp"
 #include "storage/datasets/name_escape.hpp"
+#include "storage/support/file.hpp"
 #include "storage/support/lru_cache.hpp"
 
 #include <algorithm>
@@ -12,6 +16,8 @@
 #define FUSE_USE_VERSION 31
 #include <fcntl.h>
 #include <fuse3/fuse.h>
+#include <sys/mount.h>
+#include <sys/vfs.h>
 #include <unistd.h>
 
 namespace weir::cli {
@@ -151,8 +157,25 @@ result<opened_dataset> open_mounted(context& c) {
   return !name && name.error().code == errc::invalid_argument ? name.error() : top.error();
 }
 
+/// A killed `weir mount` leaves its mount behind, which answers nothing.
+status remove_dead_mount(context& c, const std::string& folder) {
+  const auto opened = file_descriptor{::open(folder.c_str(), O_RDONLY | O_DIRECTORY | O_CLOEXEC)};
+  struct statfs disk {};
+  if ((opened && ::fstatfs(opened.get(), &disk) == 0) || errno != ENOTCONN)
+    return {};
+  std::error_code ignored;
+  const auto path = typed_source(std::filesystem::absolute(folder, ignored));
+  const weir::folder_sync::mount_table mounts{path.parent_path().string(), {}};
+  const bool is_own = mounts.left_out(path.filename().string() + "/") == weir::folder_sync::remark::own_mount;
+  if (!is_own || (::umount2(path.c_str(), MNT_DETACH) != 0 && !succeeds({"fusermount3", "-uz", path.string()})))
+    return fail(errc::precondition, "A dead mount is in the way. Remove it with `fusermount3 -u DIR`.", folder);
+  c.note("Removed the dead mount of an earlier `weir mount`.");
+  return {};
+}
+
 result<int> mount(context& c) {
   const auto& folder = c.argument(1);
+  WEIR_CHECK(remove_dead_mount(c, folder));
   if (std::error_code code; !std::filesystem::is_directory(folder, code) || !std::filesystem::is_empty(folder, code))
     return fail(errc::invalid_argument, "The mount point must be an empty folder.", folder);
   WEIR_TRY(auto set, open_mounted(c));

@@ -239,7 +239,9 @@ private:
       return is_excluded || (left_out_.visit(path, is_folder) && accepts_left_out_);
     };
     const auto flaw = [this](const error& e) { add({e.value, "unreadable", e.message}); };
-    const auto note = [this](const std::string& path) { c_.note(data_folder_note(printable(path))); };
+    const auto note = [this](unstored_folder why, const std::string& path) {
+      c_.note(unstored_folder_note(why, printable(path)));
+    };
     is_s3_ = datasets::is_remote_source(top);
     WEIR_CHECK(is_s3_ ? walk_s3_source(c_.node(), top, take, flaw, skip)
                       : walk_tree(top, take, flaw, skip, note, true));

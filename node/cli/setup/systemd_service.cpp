@@ -1,8 +1,12 @@
 #include "node/cli/setup/systemd_service.hpp"
 
+#include "actors/model/queue/daily_time.hpp"
+#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/saved_login.hpp"
+#include "node/cli/support/run_program.hpp"
 #include "node/config/default_file.hpp"
 #include "node/config/options.hpp"
+#include "node/support/wall_clock.hpp"
 #include "storage/support/file.hpp"
 #include "storage/support/folder_checks.hpp"
 #include "storage/support/text_file.hpp"
@@ -12,9 +16,7 @@
 
 #include <fcntl.h>
 #include <pwd.h>
-#include <spawn.h>
 #include <sys/stat.h>
-#include <sys/wait.h>
 #include <unistd.h>
 
 namespace weir::cli {
@@ -24,27 +26,6 @@ namespace systemd {
 namespace fs = std::filesystem;
 
 constexpr std::string_view unit_mark = "# Written by `weir init`.";
-
-enum class output : std::uint8_t { shown, hidden };
-
-/// Standard output is kept for the seed words, so the program's goes to standard error.
-bool succeeds(std::vector<std::string> words, output text = output::shown) {
-  std::vector<char*> argv(words.size() + 1);
-  std::ranges::transform(words, argv.begin(), [](std::string& word) { return word.data(); });
-  posix_spawn_file_actions_t actions;
-  ::posix_spawn_file_actions_init(&actions);
-  ::posix_spawn_file_actions_addopen(&actions, STDIN_FILENO, "/dev/null", O_RDONLY, 0);
-  if (text == output::hidden)
-    ::posix_spawn_file_actions_addopen(&actions, STDERR_FILENO, "/dev/null", O_WRONLY, 0);
-  ::posix_spawn_file_actions_adddup2(&actions, STDERR_FILENO, STDOUT_FILENO);
-  pid_t child = 0;
-  const int refusal = ::posix_spawnp(&child, argv[0], &actions, nullptr, argv.data(), environ);
-  ::posix_spawn_file_actions_destroy(&actions);
-  int outcome = -1;
-  while (refusal == 0 && ::waitpid(child, &outcome, 0) < 0 && errno == EINTR) {
-  }
-  return outcome == 0;
-}
 
 /// One word of `ExecStart`. systemd expands variables in the arguments, but not in the program's path.
 std::string quoted_word(const fs::path& path, bool is_argument) {
@@ -94,7 +75,7 @@ result<fs::path> own_program() {
 
 bool enable_lingering() {
   const auto user = std::to_string(::getuid()); // without it, loginctl needs a login session
-  return succeeds({"loginctl", "--no-ask-password", "enable-linger", user}, output::hidden);
+  return succeeds({"loginctl", "--no-ask-password", "enable-linger", user}, program_output::hidden);
 }
 
 std::string timer_service_unit(const fs::path& program, const fs::path& config_home, const daily_timer& timer) {
@@ -106,9 +87,23 @@ std::string timer_service_unit(const fs::path& program, const fs::path& config_h
          + "\nRestartForceExitStatus=" + std::to_string(retry_later_status) + "\nRestartSec=15min\nNice=10\n";
 }
 
+/// systemd leaves out a day whose time does not exist, as when summer time begins. So those days get a line each.
+std::string lines_for_skipped_days(const std::string& at) {
+  constexpr int days = 30 * 365;
+  const int minutes = queue::parse_time_of_day(at).value_or(0);
+  std::string lines;
+  auto next = wall_clock();
+  for (int day = 0; day < days; ++day) {
+    next = queue::next_time_of_day(minutes, next);
+    if (local_time_text(next.value / 1000, "%H:%M") != at)
+      lines += local_time_text(next.value / 1000, "OnCalendar=%F %T\n");
+  }
+  return lines;
+}
+
 std::string timer_unit(const daily_timer& timer) {
-  return "[Unit]\nDescription=Daily Weir backup\n\n[Timer]\nOnCalendar=*-*-* " + timer.at
-         + ":00\nPersistent=true\n\n[Install]\nWantedBy=timers.target\n";
+  return "[Unit]\nDescription=Daily Weir backup\n\n[Timer]\nOnCalendar=*-*-* " + timer.at + ":00\n"
+         + lines_for_skipped_days(timer.at) + "Persistent=true\n\n[Install]\nWantedBy=timers.target\n";
 }
 
 /// `scope` is --user or --system.
@@ -127,7 +122,7 @@ status enable_and_start(context& c, const std::string& scope, const std::string&
 } // namespace systemd
 
 bool has_user_manager() {
-  return systemd::succeeds({"systemctl", "--user", "show-environment"}, systemd::output::hidden);
+  return succeeds({"systemctl", "--user", "show-environment"}, program_output::hidden);
 }
 
 status start_user_service(context& c, const std::filesystem::path& config, bool force) {
@@ -154,9 +149,9 @@ status start_user_timer(context& c, const daily_timer& timer) {
   const std::string mark = "# Written by `weir backup --from-here`.\n";
   WEIR_CHECK(write_private_file(stem + ".service", mark + systemd::timer_service_unit(program, config_home, timer)));
   WEIR_CHECK(write_private_file(stem + ".timer", mark + systemd::timer_unit(timer)));
-  if (!systemd::succeeds({"systemctl", "--user", "daemon-reload"})
-      || !systemd::succeeds({"systemctl", "--user", "enable", "--quiet", stem + ".timer"})
-      || !systemd::succeeds({"systemctl", "--user", "restart", timer.name + ".timer"}))
+  if (!succeeds({"systemctl", "--user", "daemon-reload"})
+      || !succeeds({"systemctl", "--user", "enable", "--quiet", stem + ".timer"})
+      || !succeeds({"systemctl", "--user", "restart", timer.name + ".timer"}))
     return fail(errc::precondition, "systemd did not start the timer.", timer.name + ".timer");
   if (!systemd::enable_lingering())
     c.note("The timer runs only while you are logged in. To change that, run `sudo loginctl enable-linger $USER`.");
@@ -168,7 +163,7 @@ result<service_account> find_service_account() {
     return fail(errc::usage,
                 "--system needs root. Run it with sudo, or pass --service for a service of your own user.");
   if (::getpwnam("weir") == nullptr)
-    systemd::succeeds({"systemd-sysusers", "weir.conf"}, systemd::output::hidden);
+    succeeds({"systemd-sysusers", "weir.conf"}, program_output::hidden);
   const auto* found = ::getpwnam("weir");
   if (found == nullptr)
     return fail(errc::precondition, "The user weir does not exist. Install the package, or run `./dev install`.");

@@ -86,7 +86,7 @@ private:
         tell(flaws[0]);
       tell(e);
     };
-    WEIR_CHECK(walk_tree(path, count, on_flaw, skip, std::bind_front(&path_filter::add_data_folder, &filter)));
+    WEIR_CHECK(walk_tree(path, count, on_flaw, skip, std::bind_front(&path_filter::add_unstored, &filter)));
     filter.report(c_);
     if (hidden.count > 0 && !c_.given().has("quiet"))
       c_.note("Hidden files are included (" + hidden.text() + "). --exclude '.*' leaves them out.");

@@ -2,7 +2,6 @@
 
 #include "node/cli/support/shared.hpp"
 #include "storage/import/saved_patterns.hpp"
-#include "storage/support/data_folder_guard.hpp"
 #include "storage/support/text_file.hpp"
 
 #include <ranges>
@@ -79,14 +78,14 @@ bool path_filter::skip(const std::string& inside, bool is_folder) {
   return excluded;
 }
 
-void path_filter::add_data_folder(const std::string& inside) {
+void path_filter::add_unstored(unstored_folder why, const std::string& inside) {
   if (!skip(inside, true))
-    data_folders_.push_back(inside + "/");
+    unstored_notes_.push_back(unstored_folder_note(why, printable(inside) + "/"));
 }
 
 void path_filter::report(context& c, bool is_encrypted) const {
-  for (const auto& folder : data_folders_)
-    c.note(data_folder_note(printable(folder)));
+  for (const auto& note : unstored_notes_)
+    c.note(note);
   if (excluded_.count > 0 && !c.given().has("quiet"))
     c.note("Excluded " + counted(excluded_.count, "path") + ": " + excluded_.text());
   warn_of_unmatched(c, rules_, matched_);

@@ -1,6 +1,7 @@
 #pragma once
 // --exclude and --ignore-file, and the warning about secrets, for the commands that upload a folder.
 #include "node/cli/context.hpp"
+#include "storage/import/folder_walker.hpp"
 #include "storage/import/ignore_rules.hpp"
 
 namespace weir::cli {
@@ -28,8 +29,8 @@ public:
 
   /// Returns true if the path is excluded.
   bool skip(const std::string& inside, bool is_folder);
-  /// Remembers a node's data folder that the walk has left out.
-  void add_data_folder(const std::string& inside);
+  /// Remembers a folder that the walk has left out.
+  void add_unstored(unstored_folder why, const std::string& inside);
   /// Notes what was excluded, and warns about the remaining paths that may hold secrets.
   void report(context& c, bool is_encrypted = false) const;
 
@@ -37,7 +38,7 @@ private:
   const ignore_rules& rules_;
   std::vector<bool> matched_;
   noted_paths excluded_, secret_;
-  std::vector<std::string> data_folders_;
+  std::vector<std::string> unstored_notes_;
 };
 
 } // namespace weir::cli

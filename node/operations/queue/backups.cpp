@@ -18,12 +18,14 @@ struct backup_view : queue::job_view {
   std::vector<std::string> left_out;
   std::uint64_t missing = 0;
   std::vector<std::string> dropped;
+  std::string moved_from;
   void describe(schema::builder& f) {
     job_view::describe(f);
     f.named("Backup");
     f("leftOut", left_out, "The file systems that are mounted below the folder now, and are not stored.");
-    f("missingFiles", missing, "For a paused backup that continues, the stored files that its next run deletes.");
+    f("missingFiles", missing, "For a backup that was paused or moves, the stored files that its next run deletes.");
     f("droppedExcludes", dropped, "The patterns that were saved before, and that `exclude` lacks.");
+    f("movedFrom", moved_from, "The folder that the backup had before, if that is another.").omit_empty();
   }
 };
 
@@ -55,12 +57,17 @@ result<examined_folder> examine(const context& c, const queue::backup_settings& 
                 "To store yours, pass --from-here or use `weir sync`. To back up the node's folder, pass --on-node.",
                 given);
   WEIR_CHECK(check_outside_data_folders(path));
-  examined_folder found{{q, default_backup_name(path)}};
+  const auto source = typed_source(named);
+  examined_folder found{{q, default_backup_name(source), path.string()}};
   auto& request = found.request;
-  request.source = path.string();
+  request.source = source.string();
+  WEIR_TRY(const auto jobs, queue::list_jobs(*c.newest(), queue::node_owner));
+  for (const auto& job : jobs)
+    if (job.settings.kind == "folder" && fs::canonical(job.settings.source, failed) == path)
+      request.aliases.push_back(job.settings.source);
   for (auto* patterns : {request.exclude ? &*request.exclude : nullptr, &request.add_exclude, &request.remove_exclude})
     for (auto& pattern : patterns != nullptr ? std::span{*patterns} : std::span<std::string>{})
-      pattern = with_canonical_source(pattern, path);
+      pattern = with_source_spelling(pattern, source);
   WEIR_TRY(found.preview, queue::preview_backup(*c.newest(), request, c.node->cluster ? c.node->cluster->self : ""));
   for (const auto& inside : folder_sync::mount_table{request.source, {.one_file_system = true}}.skipped())
     found.left_out.push_back(datasets::printable_path((path / inside).parent_path().string()));
@@ -75,7 +82,8 @@ task<backup_view> put(const context& c, const queue::backup_settings& q) {
   if (!q.dry_run) {
     WEIR_AWAIT(job, c.ask(std::move(folder.request)));
   }
-  co_return backup_view{std::move(job), std::move(folder.left_out), preview.missing, std::move(preview.dropped)};
+  co_return backup_view{std::move(job), std::move(folder.left_out), preview.missing, std::move(preview.dropped),
+                        std::move(preview.moved_from)};
 }
 
 operations table() {

@@ -175,7 +175,27 @@ def a_backup_that_would_delete_most_files_names_its_fix(folder: pathlib.Path) ->
         check("warning" in ann.request("PUT", "/api/v1/collections/desk/data?path=added", b"x"), "the sync has ended the backup")
 
 
+def a_backup_from_here_follows_a_link_moves_and_skips_no_night(folder: pathlib.Path) -> None:
+    laptop = Laptop(folder / "laptop")
+    laptop.environment["TZ"] = "Europe/Berlin"
+    with devnet_node(folder) as (_, api, _w):
+        create(api, "ann", password=PASSWORD)
+        ann = laptop.log_in(api, "ann")
+        laptop.back_up("desk", "--at", "02:30", "--exclude", "*.tmp")
+        check("OnCalendar=2056-03-26 03:30:00" in laptop.unit("timer"), "the night on which summer time begins is skipped")
+        shutil.copytree(laptop.source, laptop.home / "day1")
+        write_tree(laptop.home, {"day2/next": b"n", "day2/x.tmp": b"x"})
+        laptop.source = laptop.home / "current"
+        laptop.source.symlink_to("day1")
+        check("has moved from" in laptop.back_up("desk") and "02:30" in laptop.unit("timer"), "the backup has not moved")
+        laptop.source.unlink()
+        laptop.source.symlink_to("day2")
+        laptop.fire_timer()
+        same(paths(ann, "desk"), ["next"])
+
+
 if __name__ == "__main__":
-    run_tests([a_saved_login_serves_only_its_address, a_laptop_backs_up_and_is_reported_when_it_stops,
+    run_tests([a_backup_from_here_follows_a_link_moves_and_skips_no_night,
+               a_saved_login_serves_only_its_address, a_laptop_backs_up_and_is_reported_when_it_stops,
                a_backup_takes_over_no_files_that_it_would_delete, an_append_only_key_is_enough,
                a_file_that_is_added_to_a_backup_gets_a_warning_and_is_named, a_backup_that_would_delete_most_files_names_its_fix])

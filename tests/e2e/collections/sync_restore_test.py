@@ -159,17 +159,18 @@ def an_earlier_run_is_mounted(folder: pathlib.Path) -> None:
     with archive_node(folder) as node:
         name, expected = sync_changes(node.api, top, source), describe(top, extra=False)
         sync_changes(node.api, top, source)
-        with subprocess.Popen([WEIR, "mount", name, mount, "--api", node.api.base, "--json"], text=True,
-                              stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
-            try:
-                if "mounted" not in process.stdout.readline():
-                    why = process.stderr.read()
-                    check("FUSE could not mount" in why, why)
-                    raise Skipped("this machine does not allow FUSE mounts")
-                check_equal(describe(mount, extra=False), expected)
-                check(os.statvfs(mount).f_flag & os.ST_RDONLY, "not read-only")
-            finally:
-                process.terminate()
+        for end in (subprocess.Popen.kill, subprocess.Popen.terminate):  # the second finds the dead mount of the first
+            with subprocess.Popen([WEIR, "mount", name, mount, "--api", node.api.base, "--json"], text=True,
+                                  stdout=subprocess.PIPE, stderr=subprocess.PIPE) as process:
+                try:
+                    if "mounted" not in process.stdout.readline():
+                        why = process.stderr.read()
+                        check("FUSE could not mount" in why, why)
+                        raise Skipped("this machine does not allow FUSE mounts")
+                    check_equal(describe(mount, extra=False), expected)
+                    check(os.statvfs(mount).f_flag & os.ST_RDONLY, "not read-only")
+                finally:
+                    end(process)
 
 
 def a_terminal_shows_a_collection_as_one_row(folder: pathlib.Path) -> None:

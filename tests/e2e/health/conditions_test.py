@@ -406,6 +406,19 @@ def a_disk_is_unplugged_for_a_night(rig: Rig) -> Steps:
     rig.weir("queue", "run", "nightly")
 
 
+@row("source-shrunk", "notice", chain=False)
+def the_only_dump_becomes_empty(rig: Rig) -> Steps:
+    def back_up(data: bytes, number: int) -> None:
+        write_tree(source := rig.folder / "dumps", {"db.sql": data})
+        rig.weir("backup", source)
+        eventually(lambda: (rig.api.get("/api/v1/collections/dumps/last-runs")["lastCompleteRun"] or {}).get("number") == number, "the run")
+    rig.start()
+    back_up(bytes(5000), 1)
+    back_up(b"", 2)
+    yield
+    back_up(bytes(4000), 3)
+
+
 @row("source-stopped", "warning")
 def a_daily_upload_has_stopped(rig: Rig) -> Steps:
     files = Files(rig.start().api, "dumps", description="")

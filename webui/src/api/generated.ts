@@ -74,6 +74,7 @@ export type Backup = {
   excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
   noWatch: boolean // For folder, start no run when its files change.
+  ignoreCtime: boolean // For folder, trust size and modification time, where change times are not stable.
   expectEvery: string // For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait: number // For rescan, how long small changes are collected. The default is 14d; 0 buys at once.
   paused: boolean
@@ -84,8 +85,9 @@ export type Backup = {
   runsOn?: 'all' | 'leader' | 'member' // In a cluster: the members that run the job.
   member?: string // The id of the member whose configuration or folder it is.
   leftOut: string[] // The file systems that are mounted below the folder now, and are not stored.
-  missingFiles: number // For a paused backup that continues, the stored files that its next run deletes.
+  missingFiles: number // For a backup that was paused or moves, the stored files that its next run deletes.
   droppedExcludes: string[] // The patterns that were saved before, and that `exclude` lacks.
+  movedFrom?: string // The folder that the backup had before, if that is another.
 }
 
 export type BackupSource = {
@@ -1991,6 +1993,7 @@ export type QueueJob = {
   excludeCaches: boolean // For folder, leave out folders that are named .cache or have a CACHEDIR.TAG.
   oneFileSystem: boolean // For folder, leave out the other file systems that are mounted below it.
   noWatch: boolean // For folder, start no run when its files change.
+  ignoreCtime: boolean // For folder, trust size and modification time, where change times are not stable.
   expectEvery: string // For folder and rescan, how long the source may be absent, or `never` or `auto`.
   maxWait: number // For rescan, how long small changes are collected. The default is 14d; 0 buys at once.
   paused: boolean

@@ -41,9 +41,7 @@ run_recorder::run_recorder(client& node, std::string route, const std::string& s
     : node_{node}, route_{std::move(route)}, folder_{std::move(folder)}, key_{make_uuid()} {
   if (utsname machine{}; uname(&machine) == 0)
     host_ = as_utf8_text(machine.nodename);
-  std::error_code failed;
-  const auto resolved = std::filesystem::canonical(source, failed);
-  source_ = as_utf8_text(failed ? source : resolved.string());
+  source_ = as_utf8_text(source);
 }
 
 result<std::optional<run_recorder::path_list>> run_recorder::read_mount_points() {

@@ -10,7 +10,7 @@ namespace weir::cli {
 /// Every request may be repeated after an error.
 class run_recorder {
 public:
-  /// `route` is that of the collection, or empty if a dry run has not created it.
+  /// `route` is that of the collection, or empty if a dry run has not created it. `source` is recorded as it is.
   run_recorder(client& node, std::string route, const std::string& source, std::string folder);
 
   using path_list = std::vector<std::string>;

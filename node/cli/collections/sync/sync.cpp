@@ -18,6 +18,7 @@
 #include "node/cli/support/path_filter.hpp"
 #include "storage/datasets/name_escape.hpp"
 #include "storage/import/extra_attributes.hpp"
+#include "storage/import/folder_walker.hpp"
 #include "storage/support/data_folder_guard.hpp"
 
 #include <algorithm>
@@ -240,7 +241,7 @@ void record_missing_source(context& c) {
   const auto [name, folder, found] = find_destination(c);
   if (!found)
     return;
-  run_recorder recorder{c.node(), "/collections/" + (*found)["id"].text, c.argument(0), folder};
+  run_recorder recorder{c.node(), "/collections/" + (*found)["id"].text, resolved_source(c.argument(0)), folder};
   if (recorder.begin(false))
     (void)recorder.end(sync_outcome{.problem = "The source is not a folder. Its disk may not be mounted."});
 }
@@ -249,7 +250,7 @@ result<std::vector<std::string>> find_deletions(context& c) {
   WEIR_TRY(const auto excluded, exclude_rules(c, c.argument(0)));
   WEIR_TRY(const auto target, prepare_target(c));
   progress bar{c.err(), false};
-  remote_sink sink{c.node(), target, c.argument(0), bar, true};
+  remote_sink sink{c.node(), target, resolved_source(c.argument(0)), bar, true};
   weir::folder_sync::sync_observer silent;
   sync_executor executor{options_of(c, excluded), sink, silent};
   WEIR_CHECK(executor.run().take());
@@ -271,6 +272,8 @@ result<int> run(context& c, bool is_backup) {
   target.retry_for = std::chrono::seconds{std::min<std::uint64_t>(retry_for, UINT32_MAX)};
   auto options = options_of(c, excluded);
   options.is_backup = is_backup;
+  const auto resolved = resolved_source(c.argument(0));
+  options.plan.source = is_backup ? resolved : options.plan.source;
   if (std::error_code ignored; !is_backup && target.backup.is_object()
                                && !std::filesystem::equivalent(c.argument(0), target.backup["source"].text, ignored))
     c.note(fill("warning: this collection is a backup of {host}:{source}. Its next run deletes what that folder lacks.",
@@ -280,7 +283,7 @@ result<int> run(context& c, bool is_backup) {
   if (options.plan.stores_busy && !target.keeps_versions)
     c.note("warning: a busy file replaces an undisturbed one only with --versions.");
   std::optional<progress> bar{std::in_place, c.err(), error_is_terminal() && !c.json()};
-  remote_sink sink{c.node(), target, c.argument(0), *bar, options.dry_run};
+  remote_sink sink{c.node(), target, is_backup ? c.argument(0) : resolved, *bar, options.dry_run};
   walk_printer printer{c, target, sink, excluded};
   sync_executor executor{options, sink, printer};
   WEIR_CHECK(executor.run().take()); // it has ended, because the sink blocks

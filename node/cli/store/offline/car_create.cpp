@@ -114,7 +114,7 @@ result<int> create(context& c) {
   std::error_code hidden; // whoever may not look gets to know it when the file is made
   const bool pieces = g.has("piece-size") || out.back() == '/' || fs::is_directory(out, hidden);
   options.on_passed_over = [&c](const std::string& path) { c.note(path + " is the output and is left out."); };
-  options.on_data_folder = [&c](const std::string& path) { c.note(data_folder_note(path)); };
+  options.on_left_out = [&c](const std::string& note) { c.note(note); };
   if (c.argument(0) != "-")
     WEIR_CHECK(check_outside_data_folders(c.argument(0)));
   say_left_out(c, c.argument(0), options);

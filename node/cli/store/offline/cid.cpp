@@ -2,7 +2,6 @@
 #include "adapters/json/writer.hpp"
 #include "node/cli/store/offline/import_options.hpp"
 #include "node/cli/store/offline/tools.hpp"
-#include "storage/support/data_folder_guard.hpp"
 
 #include <unistd.h>
 
@@ -16,7 +15,7 @@ class no_blocks : public block_sink {
 
 result<int> cid_of_paths(context& c) {
   WEIR_TRY(auto options, import_options_of(c.given()));
-  options.on_data_folder = [&c](const std::string& path) { c.note(data_folder_note(path)); };
+  options.on_left_out = [&c](const std::string& note) { c.note(note); };
   for (const auto& path : c.given().arguments) {
     no_blocks nowhere;
     say_left_out(c, path, options);

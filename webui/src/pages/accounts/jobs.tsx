@@ -29,6 +29,7 @@ const folderFlags = [
   ['allowEmpty', 'Also delete if the folder has no files left'],
   ['excludeCaches', 'Leave out caches'],
   ['oneFileSystem', 'Leave out other file systems'],
+  ['ignoreCtime', 'Trust size and modification time'],
   ['noWatch', 'Do not run when files change'],
 ] as const
 
