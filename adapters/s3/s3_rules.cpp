@@ -14,7 +14,8 @@ constexpr std::uint64_t max_s3_part_size = std::uint64_t{5} << 30;
 constexpr auto transient_codes = std::to_array<std::string_view>(
     {"RequestTimeout", "RequestTimeoutException", "Throttling", "ThrottlingException", "ThrottledException",
      "RequestThrottled", "RequestThrottledException", "TooManyRequestsException", "RequestLimitExceeded",
-     "BandwidthLimitExceeded", "LimitExceededException", "SlowDown", "PriorRequestNotComplete"});
+     "BandwidthLimitExceeded", "LimitExceededException", "SlowDown", "PriorRequestNotComplete",
+     "ConditionalRequestConflict", "ClientDisconnect"});
 
 } // namespace
 

@@ -50,6 +50,14 @@ s3_request s3_request::drop_parts(std::string key, std::string upload) {
   return {"DELETE", std::move(key), {{"uploadId", std::move(upload)}}};
 }
 
+s3_session::s3_session(s3_options options) : options_{std::move(options)} {
+  const auto url = s3_url::parse(options_.url).value_or({options_.url, {}}); // the first request reports a wrong one
+  const auto bucket = "/" + http::percent_encode(options_.bucket);
+  options_.url = url.origin;
+  is_virtual_host_ = url.is_virtual_host;
+  bucket_path_ = is_virtual_host_ || url.path == bucket ? url.path : url.path + bucket; // consoles show such URLs
+}
+
 s3_call s3_session::begin(s3_request request) const {
   auto hash = to_hex(sha2_256(request.body.view));
   if (request.verb == "PUT") { // a bucket with a default retention refuses a write without it
@@ -63,13 +71,17 @@ s3_call s3_session::begin(s3_request request) const {
 http::client_request s3_session::next_attempt(s3_call& call) const {
   call.signed_after = corrections_;
   const auto& request = call.request;
-  signed_request what{request.verb, "/" + http::percent_encode(options_.bucket), request.query, request.fields,
-                      call.payload_hash};
+  auto origin = options_.url;
+  if (const auto scheme = origin.find("://"); is_virtual_host_)
+    origin.insert(scheme + 3, options_.bucket + ".");
+  signed_request what{request.verb, bucket_path_, request.query, request.fields, call.payload_hash};
   if (!request.key.empty())
     what.path += "/" + http::percent_encode(options_.prefix + request.key, true);
+  else if (is_virtual_host_)
+    what.path += "/";
   if (const auto& who = options_.who; !who.access_key.empty()) {
     const signing how{who, options_.region, "s3", amz_time(options_.now() + clock_offset_)};
-    what.fields.set("Host", http::parse_url(options_.url).value_or({}).authority);
+    what.fields.set("Host", http::parse_url(origin).value_or({}).authority);
     what.fields.set("x-amz-date", how.time);
     what.fields.set("x-amz-content-sha256", what.payload_hash);
     if (!who.session_token.empty())
@@ -78,7 +90,7 @@ http::client_request s3_session::next_attempt(s3_call& call) const {
   }
   const auto parts = std::max<std::size_t>(1, request.body.view.size() / options_.part_size);
   return {.verb = what.verb,
-          .url = options_.url + what.path + (what.query.empty() ? "" : "?" + canonical_query(what.query)),
+          .url = origin + what.path + (what.query.empty() ? "" : "?" + canonical_query(what.query)),
           .fields = std::move(what.fields),
           .body = request.body,
           .range = request.range, // need not be signed

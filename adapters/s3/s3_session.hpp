@@ -1,5 +1,5 @@
 #pragma once
-// The part of the S3 client that does no I/O: it makes the requests for one bucket (path style), signs them, and
+// The part of the S3 client that does no I/O: it makes the requests for one bucket, signs them, and
 // decides whether and when each is repeated. s3_client drives it on a loop, and datasets::s3_store on its own thread.
 //
 // Every request can be repeated: its body is in memory and its SHA-256 is signed, so the server takes nothing damaged.
@@ -53,7 +53,7 @@ struct s3_call {
 
 class s3_session {
 public:
-  explicit s3_session(s3_options options) : options_{std::move(options)} {}
+  explicit s3_session(s3_options options);
 
   const s3_options& options() const { return options_; }
 
@@ -66,7 +66,9 @@ private:
   /// Adopts the clock, the region or the new credentials that explain a refusal, and returns whether there were any.
   bool correct(const http::client_response& refusal);
 
-  s3_options options_;
+  s3_options options_; ///< its URL is an origin
+  std::string bucket_path_;
+  bool is_virtual_host_ = false;
   std::int64_t clock_offset_ = 0; ///< seconds by which the server's clock is ahead
   unsigned corrections_ = 0;
   bool has_answered_ = false;

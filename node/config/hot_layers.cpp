@@ -1,5 +1,6 @@
 #include "node/config/hot_layers.hpp"
 
+#include "adapters/s3/s3_redirect.hpp"
 #include "node/config/values.hpp"
 
 #include <algorithm>
@@ -25,7 +26,7 @@ constexpr auto text_keys = std::to_array<text_key>({
     {"credentials-file", &layer::credentials_file, "file with USER:PASSWORD or bearer:TOKEN for `url`"},
     {"ipfs", &layer::ipfs, "for reading from a cluster: URL of its IPFS proxy or of a peer's Kubo", true},
     {"ipfs-credentials-file", &layer::ipfs_credentials_file, "file with the credentials for `ipfs`"},
-    {"s3-url", &layer::s3_url, "URL of the S3 endpoint", true},
+    {"s3-url", &layer::s3_url, "URL of the S3 endpoint, as for `dataset_s3.url`"},
     {"s3-bucket", &layer::s3_bucket, "name of the S3 bucket"},
     {"s3-prefix", &layer::s3_prefix, "prefix of the object names"},
     {"s3-region", &layer::s3_region, "region of the bucket (default: us-east-1)"},
@@ -95,6 +96,10 @@ status apply_hot_layer(hot_layer_map& into, std::string_view path, const std::st
   for (const auto& k : text_keys) {
     if (k.name == key && k.url)
       return into_url(target.*k.member, value);
+    if (k.name == key && k.member == &layer::s3_url) {
+      WEIR_CHECK(clients::s3_url::parse(value));
+      return target.s3_url = value.substr(0, value.find_last_not_of('/') + 1), status{};
+    }
     if (k.name == key)
       return target.*k.member = value, status{};
     names.push_back(k.name);

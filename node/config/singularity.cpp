@@ -62,7 +62,7 @@ constexpr auto keys = std::to_array<key>({
   {"http_hosting_service.port", kind::port, "the port of `pieces`"},
   {"http_hosting_service.car_dir", kind::unused, "the node serves CARs from its data folder; `out_dir` makes copies for another server"},
   {"http_hosting_service.upload", kind::s3, "s3://BUCKET/PREFIX to which each CAR is uploaded as DATA_CID.car"},
-  {"dataset_s3.url", kind::url, "S3 endpoint of sources and uploads, such as https://s3.us-east-1.amazonaws.com"},
+  {"dataset_s3.url", kind::url, "S3 endpoint of sources and uploads, such as https://s3.us-east-1.amazonaws.com; a host that begins with {bucket}. selects virtual-host style"},
   {"dataset_s3.region", kind::text, "its region (default: us-east-1)"},
   {"dataset_s3.credentials_file", kind::path, "file like ~/.aws/credentials, or with ACCESS-KEY:SECRET-KEY; without it, requests are anonymous"},
   {"dataset_s3.profile", kind::text, "the profile in that file (default: default)"},
@@ -90,6 +90,9 @@ result<std::string> checked_value(const key& k, const std::string& text) {
   if (bool flag = false; k.is == kind::flag) {
     WEIR_CHECK(into_switch(flag, text));
     value = flag ? "true" : "false";
+  } else if (k.name == "dataset_s3.url") {
+    WEIR_CHECK(clients::s3_url::parse(text));
+    value.resize(value.find_last_not_of('/') + 1);
   } else if (k.is == kind::url) {
     WEIR_CHECK(into_http_url(value, text.substr(0, text.find_last_not_of('/') + 1)));
   } else if (k.is == kind::path) {

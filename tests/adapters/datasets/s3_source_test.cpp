@@ -1,4 +1,4 @@
-#include "adapters/s3/s3_redirect.hpp"
+#include "adapters/s3/s3_session.hpp"
 
 #include <gtest/gtest.h>
 
@@ -17,6 +17,43 @@ TEST(s3_redirect, the_region_of_the_bucket_is_used) {
   EXPECT_EQ(followed("http://minio:9000", 400, {}, "<Region>home</Region>"), "http://minio:9000 home");
   EXPECT_EQ(followed("https://s3.us-east-1.example.com", 307, {{"Location", "https://my.bucket.s3.eu.example.com/a"}}),
             "https://s3.eu.example.com us-east-1");
+}
+
+TEST(s3_redirect, a_special_host_of_amazon_keeps_its_kind) {
+  const std::string region = "<Region>eu-west-1</Region>", dual = "https://s3.dualstack.eu-west-1.amazonaws.com";
+  const std::string inside = "https://bucket.vpce-1a2b.s3.eu-west-1.vpce.amazonaws.com";
+  EXPECT_EQ(followed(dual, 400, {}, region), dual + " eu-west-1");
+  EXPECT_EQ(followed("https://s3.dualstack.us-east-1.amazonaws.com", 301, {}, region), dual + " eu-west-1");
+  EXPECT_EQ(followed("https://s3-fips.us-east-1.amazonaws.com", 400, {}, "<Region>us-west-2</Region>"),
+            "https://s3-fips.us-west-2.amazonaws.com us-west-2");
+  EXPECT_EQ(followed(inside, 400, {}, region), inside + " eu-west-1");
+  EXPECT_EQ(followed(inside, 307, {{"Location", "https://s3.eu-west-1.vpce.amazonaws.com/a"}}), "");
+}
+
+std::string url_for(const std::string& endpoint, const std::string& key, const std::string& moved_to = {}) {
+  clients::s3_options options;
+  options.url = endpoint;
+  options.bucket = "photos";
+  clients::s3_session session{options};
+  auto call = session.begin({.verb = "GET", .key = key});
+  if (!moved_to.empty())
+    session.retry_delay(call, http::client_response{307, {{"Location", moved_to}}, {}});
+  return session.next_attempt(call).url;
+}
+
+TEST(s3_url, selects_the_style_and_keeps_its_path) {
+  EXPECT_EQ(url_for("https://s3.example.com/", "a b"), "https://s3.example.com/photos/a%20b");
+  EXPECT_EQ(url_for("https://example.com/v1/s3", ""), "https://example.com/v1/s3/photos");
+  EXPECT_EQ(url_for("https://s3.example.com/photos", "a"), "https://s3.example.com/photos/a");
+  EXPECT_EQ(url_for("https://{bucket}.s3.example.com", ""), "https://photos.s3.example.com/");
+  EXPECT_EQ(url_for("https://{bucket}.s3.example.com/v1", "a", "https://photos.eu.example.com/v1/a"),
+            "https://photos.eu.example.com/v1/a");
+  for (const auto* text : {"https://me:hunter2@example.com", "https://example.com?hunter2", "hunter2",
+                           "ws://example.com", "https://example.com/{bucket}"}) {
+    const auto parsed = clients::s3_url::parse(text);
+    ASSERT_FALSE(parsed) << text;
+    EXPECT_FALSE(to_string(parsed.error()).contains("hunter2"));
+  }
 }
 
 TEST(s3_redirect, credentials_stay_in_the_configured_domain) {
