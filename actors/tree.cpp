@@ -56,13 +56,13 @@ public:
       multiparts = collections::multipart_store::open(this->parts.records, ledger);
     actors.clock = std::make_shared<domain_clock>();
     actors.stopping = std::make_shared<std::atomic<bool>>(false);
-    vaults_ =
-        std::make_shared<vault_access>(backends()->open_vault, static_cast<bool>(this->parts.fetcher), actors.stopping);
     actors.shelf = shelf;
     actors.pool = std::make_shared<blocking_pool>(this->parts.detach);
     actors.held = std::make_shared<held_releases>();
     actors.job_progress = std::make_shared<job_progress_board>();
     actors.link = std::make_shared<uplink>(this->options.upload_limit);
+    vaults_ = std::make_shared<vault_access>(backends()->open_vault, static_cast<bool>(this->parts.fetcher),
+                                             actors.stopping, actors.link);
     this->options.pieces.link_rate = [link = actors.link] { return link->rate(); };
     actors.directory = std::make_shared<service_directory>();
     actors.archive = std::make_shared<archive_context>(archive_context{this->options.archive, this->parts.keys});

@@ -16,8 +16,10 @@ constexpr std::chrono::milliseconds max_unnamed_time = 1min;
 constexpr std::chrono::milliseconds max_part_wait = 1h;
 /// A prune waits this long for the next step of a repacking.
 constexpr std::chrono::milliseconds max_prune_wait = 10min;
-/// The scrub reads a folder whole in this many days. S3 charges for reads, so it gets one piece a day.
+/// The scrub reads a folder whole in this many days.
 constexpr std::uint64_t scrub_days = 60;
+/// S3 charges for reads, so the scrub reads a range of this many pieces.
+constexpr std::size_t max_sampled_pieces = 16;
 
 class fill_planner {
 public:
@@ -33,6 +35,9 @@ public:
     if (auto pieces = without(found_.to_carry, [this](const cid& id) { return s_.uncarried.contains(id); });
         !pieces.empty())
       return {.kind = step_kind::carry, .carried = std::move(pieces)};
+    if (s_.retries_unread && !s_.unread.empty())
+      return sample_of(step_kind::resample,
+                       [this](const stored_piece& file) { return s_.unread.contains(file.piece); });
     if (v_.syncs.is_open() && !sync_waits())
       return {step_kind::end_sync};
     if (v_.prunes.is_open() && !prune_waits())
@@ -117,9 +122,25 @@ private:
     return {kind, std::move(files)};
   }
 
+  /// A sample leaves no trace in the records, so the day says whose turn it is.
+  template <class Predicate>
+  fill_step sample_of(step_kind kind, Predicate is_due) const {
+    auto step = check_of(kind, is_due);
+    if (auto& files = step.files; files.size() > max_sampled_pieces) {
+      const auto first = static_cast<std::size_t>(now_.value / scrub_interval.count()) * max_sampled_pieces;
+      std::ranges::rotate(files, files.begin() + static_cast<std::ptrdiff_t>(first % files.size()));
+      files.resize(max_sampled_pieces);
+    }
+    step.reads_ranges = true;
+    return step;
+  }
+
   fill_step plan_scrub() const {
-    auto step = check_of(step_kind::scrub, [](const stored_piece&) { return true; });
-    const auto share = v_.is_folder() ? found_.totals.bytes / scrub_days : 0;
+    const auto any = [](const stored_piece&) { return true; };
+    if (!v_.is_folder())
+      return sample_of(step_kind::scrub, any);
+    auto step = check_of(step_kind::scrub, any);
+    const auto share = found_.totals.bytes / scrub_days;
     std::size_t count = 0;
     for (std::uint64_t size = 0; count < step.files.size() && size <= share; ++count)
       size += step.files[count].record.size;
@@ -192,6 +213,12 @@ problem problem_of(const vault_survey& found, const fill_schedule& schedule) {
   }
   if (const auto& why = schedule.unwritten_part; why.any())
     return {why.code, "Its catalog cannot be written. " + why.message};
+  if (!found.refusal.empty())
+    return {errc::protocol, found.refusal};
+  if (!schedule.unread.empty())
+    return {errc::protocol, "The bucket refuses to return piece " + schedule.unread.begin()->first.text()
+                                + (schedule.unread.size() > 1 ? " and others. " : ". ")
+                                + schedule.unread.begin()->second};
   for (const auto& [path, why] : schedule.undeleted)
     if (why.code != errc::forbidden) // the guide advises a key that may not delete
       return {why.code, "It cannot delete " + path + ". " + why.message};

@@ -29,7 +29,8 @@ struct catalog_position {
 /// A vault, and the records at one revision.
 struct vault_survey : piece_survey {
   vault record{};
-  problem read_only{}; ///< why nothing may be written
+  problem read_only{};   ///< why nothing may be written
+  std::string refusal{}; ///< of the bucket to return the mark or the catalog
   place_state place{};
   catalog_position catalog{};
   std::vector<expired_file> expired{};
@@ -54,6 +55,8 @@ struct fill_schedule {
   std::map<std::string, problem> undeleted{}; ///< by path
   std::set<cid> uncarried{};
   problem unwritten_part{};
+  std::map<cid, std::string> unread{}; ///< why the bucket has refused to return these files
+  bool retries_unread = false;
 };
 
 inline constexpr std::size_t max_parts_in_hour = 12;
@@ -68,6 +71,7 @@ enum class step_kind : std::uint8_t {
   fill,
   write_part,
   carry,
+  resample, ///< some of the files that the bucket has refused to return
   end_sync,
   end_prune,
   check, ///< a requested check, which ends with a step that has no files
@@ -84,6 +88,7 @@ struct fill_step {
   std::vector<cid> carried{};
   bool is_forced = false; ///< the part is written even if it loses a run
   bool is_base = false;
+  bool reads_ranges = false; ///< a file is read whole only if its range is wrong
 };
 
 /// A clock that was set back must not delay the work.

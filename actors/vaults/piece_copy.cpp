@@ -7,12 +7,10 @@
 #include "actors/store/piece_reader/blocking_reader.hpp"
 #include "actors/store/piece_reader/provider_sources.hpp"
 #include "actors/support/service/directory.hpp"
-#include "actors/support/uplink.hpp"
 #include "actors/vaults/piece_survey.hpp"
 #include "storage/encrypted/range_reader.hpp"
 
 #include <algorithm>
-#include <thread>
 
 namespace weir::vaults {
 
@@ -34,17 +32,6 @@ result<slice_reader> open_local_piece(const piece_copy& job, const piece& p) {
     return open_outer_car(job.shelf.path_for(p), p, piece_keys_of(job.env), job.check);
   WEIR_TRY(auto read, encrypted::open_range_reader(job.shelf.path_for(p)));
   return slices_of(std::move(read));
-}
-
-/// Keeps an upload to S3 within the node's upload limit.
-status await_link(const piece_copy& job, std::uint64_t size) {
-  constexpr std::chrono::milliseconds step{50};
-  for (auto left = job.to.is_folder() ? std::chrono::milliseconds{} : job.env.link->limiter().take(size);
-       left.count() > 0; left -= step) {
-    WEIR_CHECK(job.check());
-    std::this_thread::sleep_for(std::min(left, step));
-  }
-  return job.check();
 }
 
 constexpr std::size_t sample_size = 4096;
@@ -73,7 +60,7 @@ result<copy_outcome> copy_from(const piece_copy& job, const piece_file& file, co
       }
       digest.update(*slice);
       sample.assign(slice->end() - static_cast<std::ptrdiff_t>(std::min(slice->size(), sample_size)), slice->end());
-      WEIR_CHECK(await_link(job, slice->size()));
+      WEIR_CHECK(job.check());
       WEIR_CHECK(sink(*slice));
     }
     if (digest.matches(file))
@@ -85,9 +72,11 @@ result<copy_outcome> copy_from(const piece_copy& job, const piece_file& file, co
   WEIR_CHECK(job.check());
   if (!written && unavailable.empty())
     return written.error();
-  if (unavailable.empty())
-    WEIR_CHECK(read_back(job, file, digest.checksum(), sample));
-  return copy_outcome{file.size, digest.checksum(), std::move(unavailable)};
+  const auto read_again = unavailable.empty() ? read_back(job, file, digest.checksum(), sample) : status{};
+  if (!read_again && !is_refusal(read_again.error()))
+    return read_again.error();
+  return copy_outcome{file.size, digest.checksum(), std::move(unavailable),
+                      read_again ? "" : read_again.error().message};
 }
 
 } // namespace

@@ -22,6 +22,7 @@ struct piece_copy {
 struct copy_outcome {
   std::uint64_t size = 0, checksum = 0;
   std::string unavailable{}; ///< why no source has given the piece intact; empty after a success
+  std::string refusal{};     ///< of the bucket to return the file that it has taken
 };
 
 /// Blocks, and reads the file back. An error is the vault's, or that of `check`. It takes no claim, so it never delays

@@ -74,6 +74,19 @@ result<std::string> find_existing_vault(vault_store& store, const file_sizes& to
   return std::string{};
 }
 
+/// A new key is for the vault's own URL, but a new URL never gets the old key unasked.
+bucket_endpoint changed_endpoint(bucket_endpoint known, const bucket_endpoint& given) {
+  if (!given.url.empty())
+    return given;
+  if (!given.region.empty())
+    known.region = given.region;
+  if (!given.credentials_file.empty())
+    known.credentials_file = given.credentials_file;
+  if (!given.credentials_file.empty() || !given.profile.empty())
+    known.profile = given.profile;
+  return known;
+}
+
 result<std::vector<std::string>> warnings_for(const domain& env, const records::reader& state, const vault& record) {
   std::vector<std::string> found;
   WEIR_TRY(const auto settings, effective_archive_settings(state, env.archive.get()));
@@ -120,7 +133,7 @@ result<std::string> find_shared_disk(const domain& env, const records::reader& s
     if (job.value.settings.kind == "folder" && job.value.settings.source.starts_with('/'))
       folders.push_back(job.value.settings.source);
   for (const auto& folder : folders) {
-    WEIR_TRY(const auto opened, env.vaults->open(folder)); // as a vault, because a source can hang too
+    WEIR_TRY(const auto opened, env.vaults->open({.place = folder})); // as a vault, because a source can hang too
     if (const auto other = opened->probe(); other && other->device == place.device)
       return folder;
   }
@@ -138,7 +151,13 @@ result<created_vault> create_vault(const domain& env, const fs::path& data, cons
   if (env.cluster && record.is_folder())
     return fail(errc::unsupported, "A cluster takes only S3 vaults, because any member may have to read and fill them.",
                 record.place);
-  WEIR_TRY(const auto store, env.vaults->open(record.place));
+  if (request.endpoint.is_set() && record.is_folder())
+    return fail(errc::invalid_argument, "Only an S3 vault has a URL, a region or credentials.", record.place);
+  WEIR_TRY(const auto known, state->find<vault>(record.name));
+  const bool stays = known && known->value.place == record.place;
+  record.endpoint = stays ? changed_endpoint(known->value.endpoint, request.endpoint) : request.endpoint;
+  record.reads_versions = stays && known->value.reads_versions;
+  WEIR_TRY(const auto store, env.vaults->open(record));
   WEIR_TRY(const auto keys, current_keys(*env.archive));
   WEIR_TRY(const auto seeds, with_retired_keys(*state, keys));
   WEIR_CHECK(store->probe()); // the calls after it have no time limit
@@ -151,16 +170,19 @@ result<created_vault> create_vault(const domain& env, const fs::path& data, cons
     if (other.value.id == record.id && other.value.name != record.name)
       return fail(errc::already_exists,
                   "This is the vault " + other.value.name + ". If it has moved, add it under that name.", record.place);
-  WEIR_TRY(const auto known, state->find<vault>(record.name));
   if (known) {
     const auto& v = known->value;
-    const bool has_moved = record.id == v.id && record.place != v.place;
+    const bool has_moved = record.id == v.id && (!stays || record.endpoint != v.endpoint);
     const bool starts_again =
         record.id.empty() && v.is_attached && v.problem.code == errc::corrupt && v.written.value == 0;
     if (!has_moved && !starts_again)
       return fail(errc::already_exists, "A vault has this name already.", record.name);
   }
+  const auto protection = store->examine();
+  if (record.id.empty() && !protection) // an existing vault is of use even if it can only be read
+    return protection.error();
   if (record.id.empty()) {
+    record.reads_versions = false;
     record.id = env.world.uuid();
     if (std::error_code code; record.is_folder() && (fs::create_directory(record.place, code), code))
       return os_error(code.value(), "The vault's folder could not be created", record.place);
@@ -171,7 +193,9 @@ result<created_vault> create_vault(const domain& env, const fs::path& data, cons
   WEIR_TRY(record.shares_disk, find_shared_disk(env, *state, data, place));
   record.allows_plain = record.allows_plain || (known && known->value.allows_plain);
   WEIR_TRY(auto warnings, warnings_for(env, *state, record));
-  return created_vault{std::move(record), std::move(warnings), known.has_value()};
+  if (!protection)
+    warnings.push_back(protection.error().message);
+  return created_vault{std::move(record), std::move(warnings), known.has_value(), protection.value_or({})};
 }
 
 } // namespace weir::vaults

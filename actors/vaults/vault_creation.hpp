@@ -14,7 +14,8 @@ inline constexpr std::size_t max_vaults = 16;
 struct created_vault {
   vault record;
   std::vector<std::string> warnings{};
-  bool is_known = false; ///< the node has this vault, which has moved or is filled again
+  bool is_known = false;    ///< the node has this vault, which has moved or is filled again
+  std::string protection{}; ///< see `vault_store::examine`
 };
 
 /// Whether a folder is missing but can be created, is empty, or looks like a vault. It writes nothing.

@@ -131,6 +131,7 @@ void vault_filler::forget_failures() {
   schedule_.undeleted.clear();
   schedule_.uncarried.clear();
   schedule_.unwritten_part = {};
+  schedule_.retries_unread = true;
   retried_ = owner_.now();
 }
 
@@ -379,6 +380,8 @@ task<nothing> vault_filler::fill(survey_ptr found, std::vector<piece> pieces) {
     } else {
       const auto checked = found->record.is_folder() ? owner_.now() : unix_ms{};
       changes.put.push_back({p->cid, name_, copied->size, copied->checksum, checked, found->record.checks.requested});
+      if (!copied->refusal.empty())
+        schedule_.unread[p->cid] = copied->refusal;
     }
   }
   if (!changes.empty()) {
@@ -443,6 +446,35 @@ task<nothing> vault_filler::carry(std::vector<cid> pieces) {
   co_return nothing{};
 }
 
+task<nothing> vault_filler::verify_file(surveyed_file stored, bool reads_range, std::uint64_t check_number,
+                                        piece_changes* changes) {
+  const auto began = owner_.now();
+  const auto read = [stored, reads_range](vault_session& s) -> result<std::optional<std::uint64_t>> {
+    WEIR_TRY(const bool is_intact, reads_range ? s.has_intact_range(stored) : false);
+    if (is_intact)
+      return std::optional<std::uint64_t>{};
+    WEIR_TRY(const auto checksum, s.verify(stored));
+    return std::optional{checksum};
+  };
+  WEIR_AWAIT_RESULT(const auto checksum, on_pool(read));
+  if (!checksum && (!is_refusal(checksum.error()) || has_passed(began, batch_time))) // each file would take as long
+    co_return checksum.error();
+  auto file = stored.record;
+  file.check_number = check_number;
+  schedule_.unread.erase(file.piece);
+  if (!checksum) {
+    schedule_.unread[file.piece] = checksum.error().message;
+  } else if (const auto& found = *checksum) {
+    file.checksum = *found;
+    file.is_damaged = *found == 0;
+    file.checked = owner_.now();
+    changes->damaged += file.is_damaged ? 1 : 0;
+  }
+  if (checksum ? checksum->has_value() : !reads_range)
+    changes->put.push_back(file);
+  co_return nothing{};
+}
+
 task<nothing> vault_filler::verify(survey_ptr found, fill_step step) {
   const auto& v = found->record;
   std::vector<task_promise<nothing>> waiting;
@@ -450,35 +482,33 @@ task<nothing> vault_filler::verify(survey_ptr found, fill_step step) {
     schedule_.suspects.clear();
     waiting = std::exchange(checks_, {});
   }
+  if (step.kind == step_kind::resample)
+    schedule_.unread.clear();
+  schedule_.retries_unread = schedule_.retries_unread && step.kind != step_kind::resample && !schedule_.unread.empty();
   const auto began = owner_.now();
   piece_changes changes;
-  result<std::uint64_t> checksum = 0;
+  result<nothing> goes_on = nothing{};
   for (const auto& each : step.files) {
     if (step.kind == step_kind::check && has_passed(began, batch_time))
       break;
-    WEIR_AWAIT_RESULT(checksum, on_pool([each](vault_session& s) { return s.verify(each); }));
-    if (!checksum)
+    WEIR_AWAIT_RESULT(goes_on, verify_file(each, step.reads_ranges, v.checks.requested, &changes));
+    if (!goes_on)
       break;
-    auto& file = changes.put.emplace_back(each.record);
-    file.checksum = *checksum;
-    file.is_damaged = *checksum == 0;
-    file.checked = owner_.now();
-    file.check_number = v.checks.requested;
-    changes.damaged += file.is_damaged ? 1 : 0;
   }
   const bool is_complete =
-      checksum && (step.kind == step_kind::scrub || (step.kind == step_kind::check && step.files.empty()));
+      goes_on && (step.kind == step_kind::scrub || (step.kind == step_kind::check && step.files.empty()));
   starts_over_ = starts_over_ || step.kind == step_kind::scrub; // which reads the catalog back
   const auto change = [&](vault& after) {
     after.checked = is_complete ? owner_.now() : after.checked;
     after.failed = changes.damaged != 0 ? began : after.failed;
+    after.problem = problem_of(*found, schedule_);
     if (is_complete && step.kind == step_kind::check)
       after.checks.served = v.checks.requested;
   };
   WEIR_AWAIT_RESULT(const auto recorded, record(changes, change));
-  if (!checksum || !recorded) { // the interruption ends them, once it is recorded
+  if (!goes_on || !recorded) { // the interruption ends them, once it is recorded
     checks_.insert(checks_.end(), waiting.begin(), waiting.end());
-    co_return checksum ? recorded.error() : checksum.error();
+    co_return goes_on ? recorded.error() : goes_on.error();
   }
   for (const auto& done : waiting)
     done(nothing{});

@@ -46,6 +46,8 @@ private:
   task<nothing> write_part(survey_ptr found, fill_step step);
   task<nothing> carry(std::vector<cid> pieces);
   task<nothing> verify(survey_ptr found, fill_step step);
+  /// A refusal of this one file is no error.
+  task<nothing> verify_file(surveyed_file stored, bool reads_range, std::uint64_t check_number, piece_changes* changes);
   /// An error if the vault is gone, so that it is not taken for that of one file.
   task<nothing> check_attached(survey_ptr found, error why);
   task<nothing> record_interruption(vault before, attachment found, bool is_absent);

@@ -64,6 +64,10 @@ void vault_view::describe(schema::builder& f) {
       .since(10);
   f("sharesDisk", shares_disk, "The node's folder or a backup's source, if that is on the same file system.").since(10);
   f("pruning", is_pruning, "A requested prune has not ended.").since(10);
+  f("url", endpoint.url, "Its own S3 endpoint; empty for that of [dataset_s3].").since(10);
+  f("protection", protection,
+    "What its bucket protects against, and whether deletions free room; only in the response that adds it.")
+      .since(10);
 }
 
 void add_vault_request::describe(schema::builder& f) {
@@ -76,6 +80,12 @@ void add_vault_request::describe(schema::builder& f) {
   f("keepAll", keeps_all, "Never delete a file in it.");
   f("expectEvery", expect_every_s, "Warn when it has been absent for this long (default: 30d).")
       .in(schema::unit::seconds);
+  f("url", endpoint.url, "The S3 endpoint of this vault (default: that of [dataset_s3], with its key).").since(10);
+  f("region", endpoint.region, "The region of its bucket.").since(10);
+  f("credentialsFile", endpoint.credentials_file,
+    "The file with its key on the node's machine, as for `credentials_file` in [dataset_s3].")
+      .since(10);
+  f("profile", endpoint.profile, "The profile in its credentials file.").since(10);
 }
 
 void named_vault_request::describe(schema::builder& f) {

@@ -17,7 +17,7 @@ struct vault_run_view : vault_run {
 };
 
 struct vault_view : vault {
-  std::string state{};
+  std::string state{}, protection{};
   bool is_syncing = false, is_checking = false, is_pruning = false, is_up_to_date = false;
   std::vector<vault_run_view> complete{};
   std::vector<std::string> warnings{}, gaps{};
@@ -33,6 +33,7 @@ struct add_vault_request {
   std::string name, place;
   bool allows_plain = false, keeps_all = false;
   std::uint64_t expect_every_s = default_expect_every_s;
+  bucket_endpoint endpoint{};
   void describe(schema::builder& f);
 };
 

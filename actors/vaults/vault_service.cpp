@@ -46,7 +46,7 @@ result<prunable_files> find_prunable_files(const domain& env, const vault& recor
     if (file && p.value.state == piece_state::retired)
       found = {found.count + 1, found.size + file->value.size};
   }
-  WEIR_TRY(const auto store, env.vaults->open(record.place));
+  WEIR_TRY(const auto store, env.vaults->open(record));
   WEIR_TRY(const auto parts, list_parts(*store));
   for (const auto& part :
        std::ranges::subrange{parts.begin(), std::ranges::find_last(parts, true, &part_file::is_base).begin()})
@@ -216,6 +216,8 @@ private:
         after = known->value;
         std::tie(after.place, after.id, after.shares_disk) =
             std::tie(created.record.place, created.record.id, created.record.shares_disk);
+        after.endpoint = created.record.endpoint;
+        after.reads_versions = created.record.reads_versions;
         after.allows_plain = created.record.allows_plain;
         after.device = after.inode = 0;
         after.failed = now();
@@ -237,6 +239,7 @@ private:
     mark(holders_item);
     WEIR_AWAIT(auto view, view_of(c, after));
     view.warnings = std::move(created.warnings);
+    view.protection = std::move(created.protection);
     co_return view;
   }
 

@@ -12,6 +12,7 @@
 #include "actors/vaults/expired_files.hpp"
 #include "actors/vaults/vault_creation.hpp"
 #include "messages/types/times.hpp"
+#include "storage/encrypted/piece_reader.hpp"
 #include "storage/records/groups/content_groups.hpp"
 #include "storage/support/crash_point.hpp"
 #include "storage/support/file.hpp"
@@ -57,10 +58,23 @@ status vault_session::check_running() const {
   return is_cancelled_ || *env_.stopping ? fail(errc::cancelled, "The work on the vault was stopped.") : status{};
 }
 
+/// A bucket that refuses reads still takes writes. The name of the part that the node wrote last then tells the vault.
+result<vault_mark> vault_session::find_mark(const vault& record) {
+  mark_refusal_.clear();
+  auto mark = read_mark(*store_, top_, keys_->catalog);
+  if (mark || !is_refusal(mark.error()))
+    return mark;
+  WEIR_TRY(const auto parts, list_parts(*store_));
+  if (!std::ranges::contains(parts, record.written.value, &part_file::time))
+    return mark;
+  mark_refusal_ = std::string{"The bucket refuses to return "} + mark_file + ". " + mark.error().message;
+  return vault_mark{record.id, true, true};
+}
+
 result<attachment> vault_session::attach(const vault& record) {
   if (env_.cluster && record.is_folder())
     return fail(errc::unsupported, "A cluster uses only S3 vaults. Remove this one.");
-  WEIR_TRY(store_, env_.vaults->open(record.place));
+  WEIR_TRY(store_, env_.vaults->open(record));
   const auto place = store_->probe();
   if (const auto other = std::exchange(other_vault_, {}); other && place && place->is_same_folder(place_))
     return *(other_vault_ = other);
@@ -72,7 +86,7 @@ result<attachment> vault_session::attach(const vault& record) {
   WEIR_TRY(top_, std::move(top));
   place_ = *place;
   WEIR_TRY(keys_, current_keys(*env_.archive));
-  WEIR_TRY(auto mark, read_mark(*store_, top_, keys_->catalog));
+  WEIR_TRY(auto mark, find_mark(record));
   has_sound_mark_ = mark.is_authentic;
   if (mark.id != record.id && !mark.is_authentic) { // if the mark is damaged, the catalog tells
     WEIR_TRY(const auto parts, list_parts(*store_));
@@ -87,11 +101,15 @@ result<attachment> vault_session::attach(const vault& record) {
   const bool is_same_place =
       !record.is_folder() || (record.inode != 0 && record.inode == place_.inode && record.device == place_.volume);
   if (is_same_place && mark.id.empty())
-    return attachment{{errc::corrupt, record.place
-                                          + " was emptied or overwritten. Make sure that it is empty, and run "
-                                            "`weir vault add "
-                                          + record.name + " " + record.place + "` to fill it again."},
-                      true};
+    return attachment{
+        {errc::corrupt,
+         record.place
+             + " was emptied or overwritten. Make sure that it is empty, and run "
+               "`weir vault add "
+             + record.name + " " + record.place + "` to fill it again."
+             + (record.is_folder() ? ""
+                                   : " If the bucket keeps versions, `weir recover --vault` still finds the files.")},
+        true};
   attachment absent{
       {errc::not_found, "It is not at " + record.place + (mark.exists ? ", which has another vault." : ".")}};
   if (mark.is_authentic && record.is_folder())
@@ -131,6 +149,21 @@ result<bool> vault_session::has_changes() {
   return found || !read;
 }
 
+/// After a refusal the chain counts as unreadable, but not as damaged, so that a new base follows it.
+status vault_session::read_chain(session_survey& found) {
+  catalog_refusal_.clear();
+  auto read = read_newest_chain(*store_, parts_, keys_->catalog, [this] { return check_running(); });
+  if (!read && is_refusal(read.error()) && parts_.back().time == found.record.written.value) {
+    catalog_refusal_ = "The bucket has refused to return the catalog. " + read.error().message;
+    chain_ = std::vector<vault_part>{{parts_.back()}};
+    return {};
+  }
+  WEIR_TRY(chain_, std::move(read));
+  found.corrections.damaged +=
+      static_cast<std::uint64_t>(std::ranges::count_if(*chain_, [](const auto& part) { return !part.header; }));
+  return {};
+}
+
 status vault_session::read_catalog(session_survey& found) {
   WEIR_TRY(parts_, list_parts(*store_));
   const auto is_listed = [](const vault_part& known, const part_file& file) {
@@ -138,18 +171,23 @@ status vault_session::read_catalog(session_survey& found) {
   };
   const auto last = std::span{parts_}.last(std::min(parts_.size(), chain_ ? chain_->size() : 0));
   if (!chain_ || chain_->empty() || !std::ranges::equal(*chain_, last, is_listed)) {
-    WEIR_TRY(chain_, read_newest_chain(*store_, parts_, keys_->catalog, [this] { return check_running(); }));
-    found.corrections.damaged +=
-        static_cast<std::uint64_t>(std::ranges::count_if(*chain_, [](const auto& part) { return !part.header; }));
+    WEIR_CHECK(read_chain(found));
     is_prepared_ = has_written_ = false;
     unchanged_until_ = {};
+  }
+  found.refusal = mark_refusal_.empty() ? catalog_refusal_ : mark_refusal_;
+  if (found.record.reads_versions) {
+    found.read_only = {errc::corrupt, "Its files were deleted or overwritten, and are read from versions that the "
+                                      "bucket may expire. Add another vault, which is filled from this one. Then "
+                                      "remove this one."};
+    return {};
   }
   WEIR_TRY(const auto own, found.state->get<catalog_state>(catalog_state::key));
   const bool is_taken_over = !parts_.empty() && found.record.accepted_part == parts_.back().path();
   if (!parts_.empty() && !is_taken_over) {
     // The journal that showed a part to be foreign is compacted later, so that finding stays.
     WEIR_TRY(const bool is_own, is_own_history(env_.records(), own.value, chain_->back()));
-    if (!is_own || found.record.foreign_part == parts_.back().path())
+    if ((!is_own && catalog_refusal_.empty()) || found.record.foreign_part == parts_.back().path())
       found.foreign_part = parts_.back().path();
   }
   if (!found.foreign_part.empty())
@@ -319,6 +357,31 @@ result<part_outcome> vault_session::write_part(const session_survey& found, cons
 
 result<bool> vault_session::has_room(std::uint64_t size) const {
   return size <= shelf_->ledger().disk().spare_room();
+}
+
+result<bool> vault_session::has_intact_range(const surveyed_file& stored) {
+  constexpr std::uint64_t range_size = 4096, scatter = 0x9e3779b97f4a7c15;
+  WEIR_CHECK(check_running());
+  const auto state = env_.look();
+  WEIR_TRY(const auto found, state->get<piece>(stored.file.piece));
+  const auto& p = found.value;
+  status transfer; // tells the store's errors from those of the bytes
+  const encrypted::range_reader outer = [&](std::uint64_t offset, std::span<std::uint8_t> out) {
+    return transfer = read_piece(*store_, stored.file, offset, out);
+  };
+  const auto size = p.encrypted ? p.cipher.pack_size : stored.file.size;
+  bytes range(std::min(range_size, size));
+  const auto offset = static_cast<std::uint64_t>(env_.world.wall().value) * scatter % (size - range.size() + 1);
+  const auto read = [&]() -> status {
+    if (!p.encrypted)
+      return outer(offset, range);
+    WEIR_TRY(const auto key, identity_of(*state, *env_.archive, p));
+    WEIR_TRY(const auto reader, encrypted::piece_reader::open(outer, p.unpadded_size(), {&key, 1}, p.root));
+    return reader.plain_reader(outer)(offset, range);
+  }();
+  if (!transfer && transfer.error().code != errc::corrupt && transfer.error().code != errc::not_found)
+    return transfer.error();
+  return read.ok();
 }
 
 result<std::uint64_t> vault_session::verify(const surveyed_file& stored) {

@@ -61,10 +61,14 @@ public:
   result<bool> has_room(std::uint64_t size) const;
   /// Returns the file's checksum, or 0 if it is damaged.
   result<std::uint64_t> verify(const surveyed_file& stored);
+  /// Reads one range, another each time. Only that of an encrypted piece can be authenticated.
+  result<bool> has_intact_range(const surveyed_file& stored);
 
 private:
   status check_running() const;
   status confirm_place(const vault& record) const;
+  result<vault_mark> find_mark(const vault& record);
+  status read_chain(session_survey& found);
   status read_catalog(session_survey& found);
   status survey_position(session_survey& found);
   void choose_carried(session_survey& found) const;
@@ -85,6 +89,7 @@ private:
   std::vector<part_file> parts_;
   std::optional<std::vector<vault_part>> chain_; ///< the newest, as it was read or written
   revision unchanged_until_{};
+  std::string mark_refusal_, catalog_refusal_;
   bool has_sound_mark_ = false, is_prepared_ = false, has_written_ = false;
 };
 

@@ -57,15 +57,54 @@ error refusal(const http::client_response& answer, const std::string& path) {
   const auto code = clients::xml_text(answer.body, "Code");
   constexpr std::array of_policy{"AccessDenied", "InvalidObjectState", "ObjectLockedByBucketPolicy",
                                  "RetentionPolicyNotMet"};
-  const auto kind = code == "NoSuchKey"                      ? errc::not_found
-                    : std::ranges::contains(of_policy, code) ? errc::forbidden
-                    : answer.status == 416                   ? errc::changed
-                                                             : errc::io;
+  const auto kind = code == "NoSuchKey" || code == "NoSuchVersion" ? errc::not_found
+                    : std::ranges::contains(of_policy, code)       ? errc::forbidden
+                    : answer.status == 416                         ? errc::changed
+                                                                   : errc::io;
   return fail(kind,
               "S3 answered " + std::to_string(answer.status) + " " + clients::words(code, 64) + ": "
                   + clients::words(clients::xml_text(answer.body, "Message"))
-                  + (answer.status / 100 == 3 ? " Set `url` and `region` in [dataset_s3] to those of the bucket." : ""),
+                  + (answer.status / 100 == 3 ? " Use the URL and the region of the bucket." : ""),
               path);
+}
+
+result<std::string> decoded(const pugi::xml_node& listing, const std::string& text) {
+  return std::string_view{listing.child_value("EncodingType")} == "url" ? http::percent_decode(text, true) : text;
+}
+
+/// The name below `prefix` of an element of a listing.
+result<std::string> name_in(const pugi::xml_node& element, const char* member, const std::string& prefix) {
+  WEIR_TRY(const auto key, decoded(element.parent(), element.child_value(member)));
+  if (!key.starts_with(prefix))
+    return fail(errc::protocol, "S3 listed a key outside of the prefix.", printable_path(key));
+  return escape_name(std::string_view{key}.substr(prefix.size()));
+}
+
+result<std::uint64_t> size_in(const pugi::xml_node& element) {
+  const std::string_view text = element.child_value("Size");
+  std::uint64_t size = 0;
+  if (std::from_chars(text.data(), text.data() + text.size(), size).ec != std::errc{})
+    return fail(errc::protocol, "S3 listed an object without a size.", printable_path(element.child_value("Key")));
+  return size;
+}
+
+status visit_versions(const pugi::xml_node& listing, const std::string& prefix,
+                      const std::function<void(object_version)>& visit) {
+  for (const auto& element : listing.children()) {
+    const bool is_marker = std::string_view{element.name()} == "DeleteMarker";
+    if (!is_marker && std::string_view{element.name()} != "Version")
+      continue;
+    WEIR_TRY(auto name, name_in(element, "Key", prefix));
+    WEIR_TRY(const auto size, is_marker ? result<std::uint64_t>{0} : size_in(element));
+    if (!name.empty())
+      visit({std::move(name), element.child_value("VersionId"), element.child_value("ETag"), size,
+             element.child("IsLatest").text().as_bool(), is_marker});
+  }
+  return {};
+}
+
+clients::s3_query query_for(const std::string& version) {
+  return version.empty() ? clients::s3_query{} : clients::s3_query{{"versionId", version}};
 }
 
 } // namespace s3
@@ -89,28 +128,46 @@ std::string s3_store::url_of(const std::string& name) const {
   return "s3://" + session_.options().bucket + "/" + printable_path(session_.options().prefix + name);
 }
 
-result<http::client_response> s3_store::send(clients::s3_request request) {
+std::string s3_store::prefix_of(const std::string& folder) const {
+  return session_.options().prefix + unescape_name(folder) + (folder.empty() ? "" : "/");
+}
+
+result<http::client_response> s3_store::attempt(clients::s3_call& call) {
+  auto request = session_.next_attempt(call);
+  if (pace && !request.body.view.empty()) {
+    const auto read = [this, rest = call.request.body.view](std::span<std::uint8_t> into) mutable {
+      const auto slice = rest.first(std::min(rest.size(), into.size()));
+      if (!sleep(pace(slice.size())))
+        return http::upload_step::failed();
+      std::ranges::copy(slice, into.begin());
+      rest = rest.subspan(slice.size());
+      return slice.empty() ? http::upload_step::end() : http::upload_step::bytes(slice.size());
+    };
+    request.source = http::upload{read, request.body.view.size()};
+    request.body = {};
+  }
+  return client_->fetch(std::move(request));
+}
+
+result<http::client_response> s3_store::exchange(clients::s3_request request) {
   auto call = session_.begin(std::move(request));
-  auto answer = client_->fetch(session_.next_attempt(call));
+  auto answer = attempt(call);
   while (const auto delay = session_.retry_delay(call, answer)) {
     WEIR_CHECK(sleep(*delay));
-    answer = client_->fetch(session_.next_attempt(call));
+    answer = attempt(call);
   }
-  if (answer && !clients::is_success(*answer, call.request.wants))
-    return s3::refusal(*answer, url_of(call.request.key));
   if (!answer && answer.error().code != errc::cancelled)
     return fail(no_answer, "S3 did not answer: " + answer.error().message, url_of(call.request.key));
   return answer;
 }
 
-/// Amazon S3 can forbid overwriting only by a policy that asks for `If-None-Match`. It is not sent unasked, because it
-/// also keeps a damaged object from being replaced.
-status s3_store::create(clients::s3_request request) {
-  const auto plain = send(request);
-  if (plain || plain.error().code != errc::forbidden)
-    return plain ? status{} : plain.error();
-  request.fields.set("If-None-Match", "*");
-  return send(std::move(request)) ? status{} : plain.error();
+result<http::client_response> s3_store::send(clients::s3_request request) {
+  const auto name = request.key;
+  const auto wants = request.wants;
+  auto answer = exchange(std::move(request));
+  if (answer && !clients::is_success(*answer, wants))
+    return s3::refusal(*answer, url_of(name));
+  return answer;
 }
 
 status s3_store::sleep(std::chrono::milliseconds time) {
@@ -118,13 +175,13 @@ status s3_store::sleep(std::chrono::milliseconds time) {
     if (net_.cancelled())
       return fail(errc::cancelled);
     WEIR_CHECK(check_cancelled ? check_cancelled() : status{});
-    std::this_thread::sleep_for(s3::cancel_interval);
+    std::this_thread::sleep_until(std::min(end, std::chrono::steady_clock::now() + s3::cancel_interval));
   }
   return {};
 }
 
 status s3_store::list(const std::string& folder, const std::function<status(remote_item)>& visit) {
-  const auto prefix = session_.options().prefix + unescape_name(folder) + (folder.empty() ? "" : "/");
+  const auto prefix = prefix_of(folder);
   std::string token;
   do {
     clients::s3_query parameters{{"list-type", "2"}, {"delimiter", "/"}, {"encoding-type", "url"}, {"prefix", prefix}};
@@ -133,24 +190,14 @@ status s3_store::list(const std::string& folder, const std::function<status(remo
     WEIR_TRY(const auto page, send({.verb = "GET", .query = parameters}));
     const auto document = clients::parse_xml(page.body);
     const auto listing = document.document_element();
-    const bool encoded = std::string_view{listing.child_value("EncodingType")} == "url";
-    const auto name_in = [&](const pugi::xml_node& element, const char* member) -> result<std::string> {
-      const std::string text = element.child_value(member);
-      WEIR_TRY(const auto key, encoded ? http::percent_decode(text, true) : text);
-      if (!key.starts_with(prefix))
-        return fail(errc::protocol, "S3 listed a key outside of the prefix.", printable_path(key));
-      return escape_name(std::string_view{key}.substr(prefix.size()));
-    };
     for (const auto& element : listing.children("CommonPrefixes")) {
-      WEIR_TRY(const auto name, name_in(element, "Prefix"));
+      WEIR_TRY(const auto name, s3::name_in(element, "Prefix", prefix));
       WEIR_CHECK(visit({name.substr(0, name.rfind('/')), true}));
     }
     for (const auto& element : listing.children("Contents")) {
-      WEIR_TRY(auto name, name_in(element, "Key"));
+      WEIR_TRY(auto name, s3::name_in(element, "Key", prefix));
       remote_item item{std::move(name)};
-      const std::string_view size = element.child_value("Size");
-      if (std::from_chars(size.data(), size.data() + size.size(), item.size).ec != std::errc{})
-        return fail(errc::protocol, "S3 listed an object without a size.", printable_path(item.name));
+      WEIR_TRY(item.size, s3::size_in(element));
       item.version = s3::version_of(element.child_value("ETag"));
       item.mtime = s3::modified_at(element.child_value("LastModified"), item.version);
       if (!item.name.empty()) // otherwise it is the marker of the folder itself
@@ -165,10 +212,55 @@ status s3_store::list(const std::string& folder, const std::function<status(remo
   return {};
 }
 
+status s3_store::list_versions(const std::string& folder, const std::string& start,
+                               const std::function<void(object_version)>& visit) {
+  const auto prefix = prefix_of(folder);
+  for (clients::s3_query markers;;) {
+    clients::s3_query parameters{
+        {"versions", ""}, {"delimiter", "/"}, {"encoding-type", "url"}, {"prefix", prefix + unescape_name(start)}};
+    parameters.insert(parameters.end(), markers.begin(), markers.end());
+    WEIR_TRY(const auto page, exchange({.verb = "GET", .query = parameters}));
+    const auto document = clients::parse_xml(page.body);
+    const auto listing = document.child("ListVersionsResult");
+    if (page.status >= 300) {
+      auto why = s3::refusal(page, url_of(folder));
+      if (markers.empty() && !clients::is_retryable(page, {}))
+        why.code = page.status == 403 ? errc::forbidden : errc::unsupported;
+      return why;
+    }
+    if (markers.empty() && !document.child("ListBucketResult").empty()) // it has ignored the parameter
+      return fail(errc::unsupported, "The server does not list versions.", url_of(folder));
+    WEIR_CHECK(s3::visit_versions(listing, prefix, visit));
+    if (std::string_view{listing.child_value("IsTruncated")} == "false")
+      return {};
+    WEIR_TRY(const auto key, s3::decoded(listing, listing.child_value("NextKeyMarker")));
+    clients::s3_query next{{"key-marker", key}};
+    if (const std::string id = listing.child_value("NextVersionIdMarker"); !id.empty())
+      next.emplace_back("version-id-marker", id);
+    if (key.empty() || std::exchange(markers, next) == next)
+      return fail(errc::protocol, "The server's answer is not a complete S3 listing (ListObjectVersions).",
+                  session_.options().url);
+  }
+}
+
+std::string s3_store::default_retention() {
+  const auto body = send({.verb = "GET", .query = {{"object-lock", ""}}}).value_or({}).body;
+  const auto mode = clients::xml_text(body, "Mode"), days = clients::xml_text(body, "Days");
+  const auto period = days.empty() ? clients::xml_text(body, "Years") + " year" : days + " day";
+  return mode.empty() ? ""
+                      : clients::words(period + (period.starts_with("1 ") ? "" : "s") + " in the mode " + mode, 64);
+}
+
 status s3_store::read(const list_entry& entry, const std::function<status(bytes_view)>& sink) {
+  return read(entry, {}, sink);
+}
+
+status s3_store::read(const list_entry& entry, const std::string& version,
+                      const std::function<status(bytes_view)>& sink) {
   for (std::uint64_t done = 0; done < entry.length;) {
     const http::byte_range range{entry.offset + done, std::min(s3::part_size, entry.length - done)};
-    WEIR_TRY(const auto part, send({.verb = "GET", .key = unescape_name(entry.path), .range = range}));
+    WEIR_TRY(const auto part,
+             send({.verb = "GET", .key = unescape_name(entry.path), .query = s3::query_for(version), .range = range}));
     if (part.body.size() != range.length
         || (entry.ctime != 0 && s3::version_of(std::string{part.fields.get("ETag").value_or("")}) != entry.ctime))
       return changed_since_scan(url_of(entry.path));
@@ -206,8 +298,9 @@ status s3_store::upload(const std::string& name, const vaults::file_producer& pr
     WEIR_CHECK(produce(append));
     if (!id.empty())
       WEIR_CHECK(send_part());
-    return create(id.empty() ? clients::s3_request::put(name, std::move(part))
-                             : clients::s3_request::finish_parts(name, id, etags));
+    WEIR_CHECK(send(id.empty() ? clients::s3_request::put(name, std::move(part))
+                               : clients::s3_request::finish_parts(name, id, etags)));
+    return {};
   }();
   if (!uploaded && !id.empty())
     (void)send(clients::s3_request::drop_parts(name, id));
@@ -230,9 +323,12 @@ status s3_store::upload(const std::string& name, const file_prefix& file) {
   });
 }
 
-status s3_store::remove(const std::string& name) {
-  const auto answer = send({.verb = "DELETE", .key = name});
-  return answer || answer.error().code == errc::not_found ? status{} : answer.error();
+status s3_store::remove(const std::string& name, const std::string& version) {
+  WEIR_TRY(const auto answer, exchange({.verb = "DELETE", .key = name, .query = s3::query_for(version)}));
+  auto why = s3::refusal(answer, url_of(name));
+  if (!version.empty() && answer.status == 400 && !clients::is_retryable(answer, {})) // MinIO's answer for a lock
+    why.code = errc::forbidden;
+  return answer.status < 300 || why.code == errc::not_found ? status{} : why;
 }
 
 } // namespace weir::datasets

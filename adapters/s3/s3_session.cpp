@@ -100,7 +100,27 @@ http::client_request s3_session::next_attempt(s3_call& call) const {
           .timeout = options_.timeout * static_cast<std::int64_t>(parts)};
 }
 
-std::optional<loop::milliseconds> s3_session::retry_delay(s3_call& call, const result<http::client_response>& outcome) {
+/// Amazon S3 can forbid overwriting only by a policy that asks for `If-None-Match`. It is not sent unasked, because it
+/// also keeps a damaged object from being replaced, and B2 refuses it.
+std::optional<loop::milliseconds> s3_session::retry_delay(s3_call& call, result<http::client_response>& outcome) {
+  const auto delay = delay_of_same_request(call, outcome);
+  auto& request = call.request;
+  if (delay || !outcome || is_success(*outcome, request.wants))
+    return delay;
+  if (call.denial) {
+    outcome = *call.denial;
+    return std::nullopt;
+  }
+  const bool creates = request.wants == s3_result::completed_object || (request.verb == "PUT" && request.query.empty());
+  if (!creates || xml_text(outcome->body, "Code") != "AccessDenied")
+    return std::nullopt;
+  call.denial = *outcome;
+  request.fields.set("If-None-Match", "*");
+  return loop::milliseconds{0};
+}
+
+std::optional<loop::milliseconds> s3_session::delay_of_same_request(s3_call& call,
+                                                                    const result<http::client_response>& outcome) {
   if (!outcome) {
     const bool no_answer = outcome.error().code == errc::unreachable || outcome.error().code == errc::timeout;
     const bool hopeful = has_answered_ || call.retries.failures() + 1 < max_unanswered_attempts;

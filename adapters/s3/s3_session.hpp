@@ -49,6 +49,7 @@ struct s3_call {
   retry_schedule retries;
   unsigned signed_after = 0; ///< the session's number of corrections at the last attempt
   unsigned corrections = 0;
+  std::optional<http::client_response> denial{}; ///< of a write, which is then repeated on a condition
 };
 
 class s3_session {
@@ -59,10 +60,12 @@ public:
 
   s3_call begin(s3_request request) const;
   http::client_request next_attempt(s3_call& call) const;
-  /// Returns the delay before the next attempt, or nothing if `outcome` is final.
-  std::optional<loop::milliseconds> retry_delay(s3_call& call, const result<http::client_response>& outcome);
+  /// Returns the delay before the next attempt, or nothing if `outcome` is final. If a conditional write fails too,
+  /// `outcome` becomes the denial that led to it.
+  std::optional<loop::milliseconds> retry_delay(s3_call& call, result<http::client_response>& outcome);
 
 private:
+  std::optional<loop::milliseconds> delay_of_same_request(s3_call& call, const result<http::client_response>& outcome);
   /// Adopts the clock, the region or the new credentials that explain a refusal, and returns whether there were any.
   bool correct(const http::client_response& refusal);
 

@@ -16,7 +16,8 @@ class remote_source;
 }
 namespace vaults {
 class vault_store;
-}
+struct bucket_access;
+} // namespace vaults
 
 struct metric_update {
   bool complete = true;                    ///< replaces all that the source said before; otherwise it is merged
@@ -83,8 +84,8 @@ struct dataset_backends {
 
   /// `path` is s3://BUCKET/PREFIX.
   std::function<result<std::shared_ptr<datasets::remote_source>>(const std::string& path)> open_source;
-  /// The same for a vault. It sends no request.
-  std::function<result<std::shared_ptr<vaults::vault_store>>(const std::string& path)> open_vault;
+  /// Sends no request. errc::precondition if neither the vault nor [dataset_s3] has a URL.
+  std::function<result<std::shared_ptr<vaults::vault_store>>(const vaults::bucket_access&)> open_vault;
   /// Writes the CAR under `name` to every configured destination.
   std::function<status(const std::string& name, const file_prefix& car)> export_car;
   /// Imports the CARs into an IPFS node and pins `root` instead of `previous`. Either CID may be empty.

@@ -7154,6 +7154,8 @@ struct Vault @0x8bb3985da20a72d2 {
   lostFiles @21 :List(Text); # Up to 20 of the files that it cannot bring back, because their pieces are damaged or gone.
   sharesDisk @22 :Text; # The node's folder or a backup's source, if that is on the same file system.
   pruning @23 :Bool; # A requested prune has not ended.
+  url @24 :Text; # Its own S3 endpoint; empty for that of [dataset_s3].
+  protection @25 :Text; # What its bucket protects against, and whether deletions free room; only in the response that adds it.
 }
 
 struct VaultList @0x9378d41ff496371e {
@@ -7181,6 +7183,10 @@ struct VaultsAddRequest @0xd4bb985e1616471e {
   allowPlain @2 :Bool; # Also take the pieces that are not encrypted.
   keepAll @3 :Bool; # Never delete a file in it.
   expectEvery @4 :UInt64 = 2592000; # Warn when it has been absent for this long (default: 30d). In seconds.
+  url @5 :Text; # The S3 endpoint of this vault (default: that of [dataset_s3], with its key).
+  region @6 :Text; # The region of its bucket.
+  credentialsFile @7 :Text; # The file with its key on the node's machine, as for `credentials_file` in [dataset_s3].
+  profile @8 :Text; # The profile in its credentials file.
 }
 
 struct VaultsCheckRequest @0x94493f9423baa037 {

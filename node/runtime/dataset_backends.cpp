@@ -16,13 +16,10 @@ namespace weir {
 
 namespace {
 
-result<clients::s3_endpoint> s3_endpoint_of(const node_options& options) {
-  const auto get = [&options](const std::string& name) { return singularity_setting(options, name); };
-  clients::s3_endpoint endpoint{get("dataset_s3.url"), get("dataset_s3.region"), {}};
-  if (endpoint.region.empty())
-    endpoint.region = "us-east-1";
-  if (const auto file = get("dataset_s3.credentials_file"); !file.empty()) {
-    const auto read = [file, profile = get("dataset_s3.profile")]() -> result<datasets::aws_credentials> {
+result<clients::s3_endpoint> s3_endpoint_of(const vaults::bucket_endpoint& given) {
+  clients::s3_endpoint endpoint{given.url, given.region.empty() ? "us-east-1" : given.region, {}};
+  if (const auto& file = given.credentials_file; !file.empty()) {
+    const auto read = [file, profile = given.profile]() -> result<datasets::aws_credentials> {
       WEIR_TRY(const auto text, read_secret_file(file, "credentials file"));
       return datasets::parse_aws_credentials(text, profile);
     };
@@ -40,11 +37,47 @@ result<std::shared_ptr<datasets::s3_store>> open_s3_store(const std::shared_ptr<
   return std::make_shared<datasets::s3_store>(*net, std::move(endpoint), std::move(location));
 }
 
+/// The key of [dataset_s3] is never sent to a vault's own URL.
+result<clients::s3_endpoint> vault_endpoint_of(const vaults::bucket_endpoint& own, clients::s3_endpoint shared) {
+  if (!own.url.empty())
+    WEIR_CHECK(clients::s3_url::parse(own.url));
+  if (own.region.size() > 64
+      || own.region.find_first_not_of("abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ0123456789-_")
+             != std::string::npos)
+    return fail(errc::invalid_argument, "A region has at most 64 letters, digits, '-' and '_'.");
+  std::error_code code;
+  if (const auto& file = own.credentials_file;
+      file.empty() ? !own.profile.empty() : !file.starts_with('/') || !std::filesystem::is_regular_file(file, code))
+    return fail(errc::precondition,
+                "The vault's credentials file is not a file on the node's machine. Give the name of "
+                "one with --credentials-file of `weir vault add`, not the secret itself.");
+  WEIR_TRY(auto endpoint, s3_endpoint_of(own));
+  if (!own.url.empty())
+    return endpoint;
+  if (!own.region.empty())
+    shared.region = own.region;
+  if (!own.credentials_file.empty())
+    std::tie(shared.who, shared.reload) = std::tie(endpoint.who, endpoint.reload);
+  return shared;
+}
+
 result<std::shared_ptr<vaults::vault_store>> open_vault_at(const std::shared_ptr<datasets::web>& net,
-                                                           const clients::s3_endpoint& endpoint,
-                                                           const std::string& path) {
-  WEIR_CHECK(datasets::s3_location::parse(path));
-  return datasets::open_s3_vault([net, endpoint, path] { return open_s3_store(net, endpoint, path); });
+                                                           const clients::s3_endpoint& shared,
+                                                           const vaults::bucket_access& access) {
+  WEIR_CHECK(datasets::s3_location::parse(access.place));
+  WEIR_TRY(const auto endpoint, vault_endpoint_of(access.endpoint, shared));
+  if (endpoint.url.empty())
+    return fail(errc::precondition,
+                "An S3 vault needs --url and --credentials-file of `weir vault add`, or [dataset_s3] in the node's "
+                "configuration.",
+                access.place);
+  const auto connect = [net, endpoint, access] {
+    auto store = open_s3_store(net, endpoint, access.place);
+    if (store)
+      (*store)->pace = access.pace;
+    return store;
+  };
+  return datasets::open_s3_vault(connect, access.versions);
 }
 
 struct dataset_backend_builder {
@@ -128,10 +161,9 @@ struct dataset_backend_builder {
   }
 
   status add_storage() {
-    WEIR_TRY(const auto endpoint, s3_endpoint_of(options));
+    WEIR_TRY(const auto endpoint, s3_endpoint_of(shared_s3_endpoint(options)));
     const auto open = std::bind_front(open_s3_store, net, endpoint);
-    if (!endpoint.url.empty())
-      made.open_vault = std::bind_front(open_vault_at, net, endpoint);
+    made.open_vault = std::bind_front(open_vault_at, net, endpoint);
     if (!endpoint.url.empty())
       made.open_source = [open](const std::string& path) -> result<std::shared_ptr<datasets::remote_source>> {
         WEIR_TRY(std::shared_ptr<datasets::remote_source> store, open(path));
@@ -162,13 +194,18 @@ struct dataset_backend_builder {
 
 } // namespace
 
+vaults::bucket_endpoint shared_s3_endpoint(const node_options& options) {
+  const auto get = [&options](const std::string& name) { return singularity_setting(options, "dataset_s3." + name); };
+  return {get("url"), get("region"), get("credentials_file"), get("profile")};
+}
+
 result<std::shared_ptr<vaults::vault_store>> open_vault(const node_options& options, const std::string& place) {
   if (!datasets::is_remote_source(place))
     return vaults::open_folder_vault(place);
-  WEIR_TRY(const auto endpoint, s3_endpoint_of(options));
+  WEIR_TRY(const auto endpoint, s3_endpoint_of(shared_s3_endpoint(options)));
   if (endpoint.url.empty())
     return fail(errc::usage, "An S3 vault needs --vault-url, and usually --vault-credentials-file.", place);
-  return open_vault_at(std::make_shared<datasets::web>(), endpoint, place);
+  return open_vault_at(std::make_shared<datasets::web>(), endpoint, {place, {}, vaults::earlier_versions::if_listed});
 }
 
 result<std::shared_ptr<const dataset_backends>> open_dataset_backends(const node_options& options,

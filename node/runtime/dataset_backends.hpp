@@ -4,6 +4,7 @@
 #include "adapters/routing/keyring.hpp"
 #include "messages/actors/dataset_backends.hpp"
 #include "node/config/options.hpp"
+#include "storage/vault/bucket_access.hpp"
 
 namespace weir {
 
@@ -18,7 +19,11 @@ struct dataset_backend_parts {
 result<std::shared_ptr<const dataset_backends>> open_dataset_backends(const node_options& options,
                                                                       const dataset_backend_parts& parts);
 
-/// For a command that runs without a node. S3 has the endpoint and the credentials of [dataset_s3].
+/// The settings of [dataset_s3].
+vaults::bucket_endpoint shared_s3_endpoint(const node_options& options);
+
+/// For a command that reads a vault without a node. S3 has the endpoint and the credentials of [dataset_s3], and also
+/// serves the files that only its earlier versions have.
 result<std::shared_ptr<vaults::vault_store>> open_vault(const node_options& options, const std::string& place);
 
 } // namespace weir

@@ -85,8 +85,9 @@ result<aws_credentials> parse_aws_credentials(std::string_view raw, const std::s
   const auto chosen =
       profile.empty() && found.size() == 1 ? found.begin() : found.find(profile.empty() ? "default" : profile);
   if (chosen == found.end())
-    return aws_file::malformed("The credentials file has no profile [" + (profile.empty() ? "default" : profile)
-                               + "]. Name one of its profiles with `profile` in [dataset_s3].");
+    return aws_file::malformed(
+        "The credentials file has no profile [" + (profile.empty() ? "default" : profile)
+        + "]. Name one of its profiles with `profile` in [dataset_s3], or --profile for a vault.");
   if (chosen->second.access_key.empty() || chosen->second.secret_key.empty())
     return aws_file::malformed("The profile needs both aws_access_key_id and aws_secret_access_key.");
   return chosen->second;

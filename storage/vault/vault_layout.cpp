@@ -49,13 +49,8 @@ status write_vault_text(vault_store& store, const std::string& name, std::string
   return store.write(name, [text](const auto& sink) { return sink(as_bytes(text)); });
 }
 
-} // namespace
-
-result<vault_mark> read_mark(vault_store& store, const file_sizes& top, const age::identity& catalog) {
-  const auto listed = top.find(mark_file);
-  if (listed == top.end())
-    return vault_mark{};
-  bytes data(std::min<std::uint64_t>(listed->second, max_mark_size));
+result<vault_mark> read_mark_version(vault_store& store, std::uint64_t size, const age::identity& catalog) {
+  bytes data(std::min<std::uint64_t>(size, max_mark_size));
   WEIR_CHECK(store.read(mark_file, 0, data));
   const auto text = as_text(data);
   if (text.starts_with(mark_format)
@@ -67,6 +62,22 @@ result<vault_mark> read_mark(vault_store& store, const file_sizes& top, const ag
   found.id = text.substr(mark_start.size(), mark_id_size);
   WEIR_TRY(const auto expected, mark_text(found.id, catalog));
   found.is_authentic = equal_in_constant_time(text, expected);
+  return found;
+}
+
+} // namespace
+
+result<vault_mark> read_mark(vault_store& store, const file_sizes& top, const age::identity& catalog) {
+  const auto listed = top.find(mark_file);
+  if (listed == top.end())
+    return vault_mark{};
+  auto found = read_mark_version(store, listed->second, catalog);
+  while (found ? !found->is_authentic : found.error().code == errc::data_too_new) {
+    const auto size = store.next_version(mark_file);
+    if (!size)
+      break;
+    found = read_mark_version(store, *size, catalog);
+  }
   return found;
 }
 
@@ -95,7 +106,10 @@ result<std::map<cid, listed_piece>> list_pieces(vault_store& store) {
     if (!named || !valid_piece_size(named->padded_size))
       continue;
     const piece_file file{piece_cid_v1(named->root), named->padded_size, named->payload_size};
-    found.emplace(file.piece, listed_piece{file, size == file.size});
+    std::optional served = size;
+    while (served && served != file.size)
+      served = store.next_version(file.path());
+    found.emplace(file.piece, listed_piece{file, served.has_value()});
   }
   return found;
 }
@@ -146,9 +160,12 @@ result<std::uint64_t> verify_piece(vault_store& store, const piece_file& file, s
   };
   WEIR_CHECK(store.evict(file.path()));
   WEIR_CHECK(stream_file(store, file.path(), file.size, add, check));
-  if (!digest.matches(file) || (expected != 0 && digest.checksum() != expected))
-    return fail(errc::corrupt, "The vault's file of piece " + file.piece.text() + " is damaged.", file.path());
-  return digest.checksum();
+  if (digest.matches(file) && (expected == 0 || digest.checksum() == expected))
+    return digest.checksum();
+  while (const auto size = store.next_version(file.path()))
+    if (size == file.size)
+      return verify_piece(store, file, expected, check);
+  return fail(errc::corrupt, "The vault's file of piece " + file.piece.text() + " is damaged.", file.path());
 }
 
 std::string part_file::path() const {
@@ -175,6 +192,13 @@ result<std::vector<part_file>> list_parts(vault_store& store) {
       found.push_back(part);
   }
   std::ranges::stable_sort(found, {}, &part_file::number);
+  // The numbers start again when an emptied bucket is filled again, and its versions then have both series.
+  const auto is_earlier = [&store](const part_file& part) { return store.is_earlier_version(part.path()); };
+  const auto is_reused = [&](const part_file& a, const part_file& b) {
+    return a.number == b.number && (is_earlier(a) || is_earlier(b));
+  };
+  if (!found.empty() && (is_earlier(found.back()) || std::ranges::adjacent_find(found, is_reused) != found.end()))
+    std::ranges::stable_sort(found, {}, &part_file::time);
   return found;
 }
 

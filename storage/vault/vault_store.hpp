@@ -9,6 +9,7 @@
 #include <functional>
 #include <map>
 #include <memory>
+#include <optional>
 #include <span>
 #include <string>
 
@@ -33,6 +34,11 @@ struct place_state {
   }
 };
 
+/// Whether a server has refused a read, which says nothing about the file.
+inline bool is_refusal(const error& e) {
+  return e.code == errc::protocol;
+}
+
 /// Thread-safe. Every call blocks. errc::unreachable if the place does not answer.
 class vault_store {
 public:
@@ -40,8 +46,8 @@ public:
 
   /// The files that are directly in the folder, which is empty for the top. A missing folder has none.
   virtual result<file_sizes> list(const std::string& folder) = 0;
-  /// Fills `out`. errc::not_found for a missing file, and errc::corrupt for one that is too short. errc::protocol if
-  /// a server refuses the read, which says nothing about the file.
+  /// Fills `out`. errc::not_found for a missing file, and errc::corrupt for one that is too short. See also
+  /// `is_refusal`.
   virtual status read(const std::string& name, std::uint64_t offset, std::span<std::uint8_t> out) = 0;
   /// The file gets its name only when it is complete and durable. An error of `produce` is returned unchanged.
   virtual status write(const std::string& name, const file_producer& produce) = 0;
@@ -54,6 +60,15 @@ public:
   virtual result<place_state> probe() { return place_state{}; }
   /// Makes the next read of the file come from the medium.
   virtual status evict(const std::string& /* name */) { return {}; }
+
+  /// Writes, reads and deletes a small file in a bucket. Returns sentences on what the bucket protects against, and
+  /// whether deletions free room.
+  virtual result<std::string> examine() { return std::string{}; }
+  /// Whether a listed file is served from a version that was deleted or overwritten (see `earlier_versions`).
+  virtual bool is_earlier_version(const std::string& /* name */) { return false; }
+  /// For a reader that has found a file damaged: serves another version from now on, and returns its size. After the
+  /// last one it returns nothing, and serves the first again.
+  virtual std::optional<std::uint64_t> next_version(const std::string& /* name */) { return std::nullopt; }
 };
 
 /// Touches nothing. The store needs no links, modes or atomic replacement, which exFAT and SMB lack. A call that

@@ -35,10 +35,11 @@ result<std::vector<condition>> find_vault_conditions(const records::reader& stat
   WEIR_TRY(const bool is_serious, is_needed ? is_new_data_without_vault(state, now) : false);
   for (const auto& row : all) {
     const auto& v = row.value;
-    const bool is_paused = v.is_attached && v.is_read_only && v.foreign_part.empty(); // that has its own condition
+    const bool is_read_only = v.is_read_only && !v.reads_versions;                  // that cannot be taken over
+    const bool is_paused = v.is_attached && is_read_only && v.foreign_part.empty(); // that has its own condition
     if (!v.problem.any() || is_paused)
       continue;
-    const auto code = !v.is_attached ? vault_absent : v.is_read_only ? vault_read_only : vault_failing;
+    const auto code = !v.is_attached ? vault_absent : is_read_only ? vault_read_only : vault_failing;
     auto& made = found.emplace_back(
         condition::of(code, "node", v.name, {v.problem.code, "Vault " + v.name + ": " + v.problem.message}));
     made.id += ":" + v.name;

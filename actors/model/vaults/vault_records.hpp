@@ -3,6 +3,7 @@
 #include "messages/types/collections.hpp"
 #include "messages/types/records.hpp"
 #include "storage/records/reader.hpp"
+#include "storage/vault/bucket_access.hpp"
 
 #include <cstdint>
 #include <string>
@@ -56,7 +57,7 @@ struct vault_totals {
 
 /// Key: name.
 struct vault {
-  static constexpr std::uint32_t version = 2;
+  static constexpr std::uint32_t version = 3;
   std::string name;
   std::string place{}; ///< an absolute path, or s3://BUCKET/PREFIX
   std::string id{};    ///< that of its mark; two disks can take turns at one place
@@ -84,6 +85,9 @@ struct vault {
   std::vector<std::string> lost_files{}; ///< some of those in damaged pieces that could not be written again
   std::string accepted_part{};           ///< a foreign part after which the operator lets the node write
   request_count prunes{};
+
+  bucket_endpoint endpoint{};
+  bool reads_versions = false; ///< the node was recovered from files that were deleted or overwritten
 
   bool is_folder() const { return place.starts_with('/'); }
 
@@ -118,6 +122,8 @@ struct vault {
     v("lostFiles", s.lost_files, 2);
     v("acceptedPart", s.accepted_part, 2);
     v("prunes", s.prunes, 2);
+    v("endpoint", s.endpoint, 3);
+    v("readsVersions", s.reads_versions, 3);
   }
 };
 

@@ -68,7 +68,14 @@ result<std::vector<vault_part>> read_newest_chain(vault_store& store, std::span<
       part.header = header;
       return status{};
     };
-    const auto read = read_vault_part(store, *file, {&key, 1}, visitor, check);
+    auto read = read_vault_part(store, part.file, {&key, 1}, visitor, check);
+    while (!read && is_file_damage(read.error())) {
+      const auto size = store.next_version(file->path());
+      part.file.size = size.value_or(file->size);
+      if (!size)
+        break;
+      read = read_vault_part(store, part.file, {&key, 1}, visitor, check);
+    }
     if (!read && !is_file_damage(read.error()))
       return read.error();
     if (!read)

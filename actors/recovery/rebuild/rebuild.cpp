@@ -79,6 +79,7 @@ public:
     WEIR_CHECK(settle_runs(c));
     WEIR_CHECK(start_generation(c, history_.is_overridden()));
     warn_of_unreadable_pieces();
+    warn_of_refusals();
     WEIR_TRY(found_.of_operator, credentials::list_operator_credentials(*store_->snapshot(), from_.time));
     if (from_.has_chain)
       WEIR_CHECK(read_events_after(*store_, std::max(epoch{0}, from_.head - max_explorer_lag)));
@@ -283,6 +284,19 @@ private:
                   "Pieces that the catalog does not know could not be read: " + std::to_string(count)
                       + ". They can hold a newer catalog, and contents that are listed as lost. If their deals are "
                         "not active yet or their providers are down, repeat the recovery later.");
+  }
+
+  void warn_of_refusals() {
+    for (const auto& vault : from_.vaults) {
+      const std::lock_guard lock{vault.refused->mutex};
+      if (vault.refused->pieces.empty())
+        continue;
+      found_.has_refusals = true;
+      found_.warn("refused-read", "Pieces that the vault " + vault.place
+                                      + " did not return: " + std::to_string(vault.refused->pieces.size()) + ". "
+                                      + vault.refused->first_reason
+                                      + " Repeat the recovery when it does, before you start the node.");
+    }
   }
 
   const sources& from_;

@@ -77,6 +77,7 @@ struct report {
   std::uint64_t unreadable_count = 0;
   std::vector<lost_content> unreadable;      ///< have active copies, which no provider returns
   bool has_read_failures = false;            ///< data or a part of the catalog that had active copies cannot be read
+  bool has_refusals = false;                 ///< a vault has refused a read, or not answered it
   std::map<std::string, std::string> limits; ///< the lost node's, by the name of the setting
   std::string network;                       ///< that the catalog names; empty for a node that had none
   bool is_read_only = false;                 ///< it names one, and the recovery had no chain

@@ -130,7 +130,7 @@ public:
       WEIR_CHECK(list_unreadable_contents(id));
     if (found.unreadable_count > 0)
       found.warn("unreadable-data", (c_.chain.has_chain ? "Contents with active copies that no provider returns: "
-                                                        : "Contents in damaged pieces: ")
+                                                        : "Contents in pieces that cannot be read: ")
                                         + std::to_string(found.unreadable_count)
                                         + ". Keep any other copy that you have of them.");
     if (vault_pieces_ > 0 && c_.chain.has_chain)

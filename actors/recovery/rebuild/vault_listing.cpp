@@ -1,10 +1,10 @@
 #include "actors/recovery/rebuild/vault_listing.hpp"
 
 #include "actors/model/vaults/vault_sources.hpp"
+#include "storage/encrypted/piece_reader.hpp"
 #include "storage/hash/block_cid.hpp"
 
 #include <algorithm>
-#include <set>
 #include <thread>
 
 namespace weir::recovery {
@@ -35,27 +35,61 @@ void link_vault_chain(found_vault& vault) {
   }
 }
 
-status drop_later_pieces(found_vault& vault, const seed_keys& keys) {
-  std::set<std::string> known;
+/// Leaves out the pieces that are later than an earlier catalog, and the versions of those that the node has deleted on
+/// purpose.
+status drop_unneeded_pieces(found_vault& vault, const seed_keys& keys, bool is_earlier_catalog) {
+  const auto is_hidden = [&vault, is_whole = vaults::is_whole_chain(vault.chain)](const auto& entry) {
+    return is_whole && vault.store->is_earlier_version(entry.second.path());
+  };
+  if (!is_earlier_catalog && std::ranges::none_of(vault.pieces, is_hidden))
+    return {};
+  std::map<std::string, bool> is_needed; // by the key of each piece that the catalog knows
   part_visitor visitor;
-  visitor.row = [&known](const mutation& row) {
-    if (row.table == table_id::pieces)
-      known.insert(row.key);
-    return status{};
+  visitor.row = [&is_needed](const mutation& row) -> status {
+    if (row.table != table_id::pieces)
+      return {};
+    is_needed[row.key] = false;
+    if (row.value) {
+      WEIR_TRY(const auto p, records::decode<piece>(*row.value));
+      is_needed[row.key] = p.state != piece_state::retired;
+    }
+    return {};
   };
   for (const auto& part : vault.chain)
     if (part.header)
       WEIR_CHECK(vaults::read_vault_part(*vault.store, part.file, {&keys.catalog, 1}, visitor));
-  std::erase_if(vault.pieces,
-                [&known](const auto& entry) { return !known.contains(records::encode_key(entry.first)); });
+  std::erase_if(vault.pieces, [&](const auto& entry) {
+    const auto known = is_needed.find(records::encode_key(entry.first));
+    return known == is_needed.end() ? is_earlier_catalog || is_hidden(entry) : !known->second && is_hidden(entry);
+  });
   return {};
+}
+
+/// The oldest version is the wrong one if the original has expired, and the node has repaired what replaced it. A piece
+/// of which no version opens, such as a plain one, keeps the oldest.
+void choose_piece_version(vaults::vault_store& store, const vaults::listed_piece& file, const seed_keys& keys) {
+  bytes front(encrypted::max_front_size(file.padded_size));
+  const auto is_wrong = [&] {
+    const auto read = vaults::read_piece(store, file, 0, front);
+    return read ? !encrypted::piece_reader::open(front, {&keys.pieces, 1}) : read.error().code == errc::corrupt;
+  };
+  while (is_wrong())
+    if (!store.next_version(file.path()))
+      return;
 }
 
 result<chunk> read_listed_range(const found_vault& vault, const fetch_range& range) {
   bytes data(range.length);
-  if (const auto done = vaults::read_piece(*vault.store, vault.pieces.at(range.piece), range.offset, data); !done)
-    return fail(errc::protocol, done.error().message); // which concerns this piece alone
-  return chunk{std::make_shared<const bytes>(std::move(data))};
+  const auto done = vaults::read_piece(*vault.store, vault.pieces.at(range.piece), range.offset, data);
+  if (done)
+    return chunk{std::make_shared<const bytes>(std::move(data))};
+  if (vaults::is_refusal(done.error()) || done.error().code == errc::unreachable) {
+    const std::lock_guard lock{vault.refused->mutex};
+    if (vault.refused->pieces.empty())
+      vault.refused->first_reason = done.error().message;
+    vault.refused->pieces.insert(range.piece);
+  }
+  return fail(errc::protocol, done.error().message); // which concerns this piece alone
 }
 
 } // namespace
@@ -71,7 +105,10 @@ status list_vault(found_vault& vault, std::size_t index, const seed_keys& keys, 
   WEIR_TRY(auto parts, vaults::list_parts(*vault.store)); // first, because a running node adds a part after its pieces
   if (!mark.exists && parts.empty())
     return fail(errc::not_found,
-                "The place has no vault. Give the folder or prefix that has vault.json. Is the disk mounted?",
+                std::string{"The place has no vault. Give the folder or prefix that has vault.json. "}
+                    + (vault.place.starts_with('/')
+                           ? "Is the disk mounted?"
+                           : "If its files were deleted, use a key that may list and read the bucket's versions."),
                 vault.place);
   std::erase_if(parts, [at](const vaults::part_file& part) { return at.value != 0 && part.time > at.value; });
   if (at.value != 0 && parts.empty())
@@ -86,7 +123,11 @@ status list_vault(found_vault& vault, std::size_t index, const seed_keys& keys, 
                 vault.place);
   link_vault_chain(vault);
   WEIR_TRY(vault.pieces, vaults::list_pieces(*vault.store));
-  return at.value != 0 ? drop_later_pieces(vault, keys) : status{};
+  WEIR_CHECK(drop_unneeded_pieces(vault, keys, at.value != 0));
+  for (const auto& [id, file] : vault.pieces)
+    if (vault.store->is_earlier_version(file.path()))
+      choose_piece_version(*vault.store, file, keys);
+  return {};
 }
 
 void drop_older_copies(std::vector<found_vault>& vaults, const std::function<void(const std::string&)>& progress) {

@@ -4,18 +4,30 @@
 #include "actors/model/encryption/archive_keys.hpp"
 #include "actors/recovery/catalog/vault_catalog.hpp"
 #include "actors/store/piece_reader/provider_link.hpp"
+#include "storage/vault/bucket_access.hpp"
 
 #include <functional>
 #include <map>
 #include <memory>
+#include <mutex>
+#include <set>
 #include <string>
 #include <vector>
 
 namespace weir::recovery {
 
+/// The reads of pieces that a bucket has refused or not answered. Lock `mutex` for the others.
+struct refused_reads {
+  std::mutex mutex;
+  std::set<cid> pieces;
+  std::string first_reason;
+};
+
 struct found_vault {
   std::string place;
   std::shared_ptr<vaults::vault_store> store;
+  vaults::bucket_endpoint endpoint{}; ///< of a bucket
+  std::shared_ptr<refused_reads> refused = std::make_shared<refused_reads>();
 
   // Set by `list_vault`.
   address source{}; ///< for the piece reader

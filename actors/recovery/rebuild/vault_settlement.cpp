@@ -21,6 +21,17 @@ result<vaults::vault> record_of_found_vault(const records::reader& state, const 
   return vaults::vault{.name = "vault-" + found.id.substr(0, 8), .id = found.id, .added = now};
 }
 
+result<bool> needs_versions(const records::reader& state, const found_vault& found) {
+  for (const auto& [id, file] : found.pieces) {
+    WEIR_TRY(const auto p, state.find<piece>(id));
+    if (p && p->value.state != piece_state::retired && found.store->is_earlier_version(file.path()))
+      return true;
+  }
+  return std::ranges::any_of(found.chain, [&found](const vaults::vault_part& part) {
+    return part.header && found.store->is_earlier_version(part.file.path());
+  });
+}
+
 class vault_settler {
 public:
   vault_settler(const step_context& c, bool is_quick) : c_{c}, is_quick_{is_quick} {}
@@ -33,6 +44,15 @@ public:
     record.seen = c_.chain.time;
     if (!found.chain.empty())
       record.written = unix_ms{found.chain.back().file.time};
+    if (record.is_folder() || record.endpoint.is_set()) // the old machine's file of credentials is gone
+      record.endpoint = record.is_folder() ? vaults::bucket_endpoint{} : found.endpoint;
+    WEIR_TRY(record.reads_versions, needs_versions(*state, found));
+    if (record.reads_versions)
+      c_.found.warn("earlier-versions",
+                    "Files of the vault " + found.place
+                        + " were deleted or overwritten, and are read from the versions that the bucket has kept. The "
+                          "node only reads this vault. Before they expire, run `weir resume`, and add another vault "
+                          "with a new key.");
     c_.writer.batch().put(record);
     read_.emplace(record.name, &found);
     for (const auto& text : found.damage)

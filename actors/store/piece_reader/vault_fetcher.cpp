@@ -14,7 +14,7 @@ namespace {
 /// Every failure is errc::unreachable, so that the reader tries the next source.
 result<chunk> read_vault_range(const domain& d, const vault& from, const fetch_range& range) {
   bytes data(range.length);
-  const auto store = d.vaults->open(from.place);
+  const auto store = d.vaults->open(from);
   const auto done = [&]() -> status {
     if (!store)
       return store.error();

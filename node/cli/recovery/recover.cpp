@@ -149,7 +149,7 @@ result<int> run_recovery(context& c) {
     c.note("No budget was recovered. If the node needs one, set it before you resume payments.");
   if (is_rehearsal) {
     c.note("This was a rehearsal. Nothing was changed.");
-    return found.has_read_failures ? 1 : 0;
+    return found.has_read_failures || found.has_refusals ? 1 : 0;
   }
   const auto config = setup.file;
   const bool is_new_config = !setup.settings.empty();
@@ -158,7 +158,7 @@ result<int> run_recovery(context& c) {
   set_up_alerts(c, config, found.limits, may_ask ? terminal : nullptr);
   c.note(std::string{c.given().has("data") ? "Start the node on this folder." : "Start the node with `weir node`."}
          + next_step_text(request, found));
-  return 0;
+  return found.has_refusals ? 1 : 0;
 }
 
 } // namespace

@@ -48,7 +48,8 @@ std::string summary_text(const json::value& vault, const std::string& collection
 
 void print_details(context& c, const json::value& vault) {
   c.line(summary_text(vault));
-  c.line("  " + counted(count_of(vault, "pieces"), "piece") + fill(", {size:size}, in {place}", vault));
+  c.line("  " + counted(count_of(vault, "pieces"), "piece") + fill(", {size:size}, in {place}", vault)
+         + (vault["url"].text.empty() ? "" : " at " + vault["url"].text));
   if (const auto& why = vault["problem"]["message"].text; !why.empty())
     c.line("  " + why);
   if (!vault["sharesDisk"].text.empty())
@@ -83,7 +84,12 @@ result<json::value> await_end(context& c, const std::string& name, const char* f
 result<int> add(context& c, const api_request& request) {
   auto absolute = request;
   member_at(absolute.body, "place") = json_string(vault_place(c.argument(1)));
+  if (std::error_code ignored; c.given().has("credentials-file"))
+    member_at(absolute.body, "credentialsFile") =
+        json_string(std::filesystem::absolute(c.given().get("credentials-file"), ignored).string());
   WEIR_TRY(const auto added, absolute.send(c));
+  if (const auto& protection = added["protection"].text; !protection.empty())
+    c.note(protection);
   for (const auto& warning : added["warnings"].items)
     c.note("warning: " + warning.text);
   return c.print(added,
@@ -219,7 +225,9 @@ void print_vaults(context& c, const json::value& vaults, const std::string& labe
 
 std::vector<command> vault_commands() {
   return {
-      api_command("vault add NAME PLACE", "vaults.add", "spare /media/usb/weir", vault_command::add),
+      api_command("vault add NAME PLACE", "vaults.add", "spare /media/usb/weir", vault_command::add,
+                  {{"credentials-file", "FILE",
+                    "the file with the vault's own key, as for `credentials_file` in [dataset_s3]"}}),
       api_command("vault ls", "vaults.list", "", vault_command::list),
       {"vault sync NAME",
        "Pack the open buckets now, and bring the vault up to date. With a network, each piece can cost a fee.",

@@ -43,6 +43,8 @@ std::string add_first_vault(client& node, const std::string& place) {
            + " Run `weir vault add NAME PLACE` once the node runs.";
   auto text = "The node keeps its data in the vault " + place
               + " too. With the seed words, `weir recover --vault` brings it back from there.";
+  if (const auto& protection = (*added)["protection"].text; !protection.empty())
+    text += " " + protection;
   for (const auto& warning : (*added)["warnings"].items)
     text += " Warning: " + warning.text;
   return text;

@@ -77,7 +77,7 @@ result<rebuilt_node> rebuild_in(const recovery_request& request, const fs::path&
   auto from = outside ? outside->get() : sources_without_chain(request.progress);
   for (const auto& place : request.vaults) {
     WEIR_TRY(auto store, open_vault(request.node, place));
-    from.vaults.push_back({place, std::move(store)});
+    from.vaults.push_back({place, std::move(store), shared_s3_endpoint(request.node)});
   }
   WEIR_TRY(auto rebuilt, rebuild(request.words.words, from, request.options, work));
   if (const auto network = outside ? from.network : rebuilt.found.network; folder != nullptr && !network.empty())

@@ -56,6 +56,21 @@ TEST_F(fill_plan, a_clock_that_is_earlier_than_the_vault_scrubs_once) {
   EXPECT_EQ(step().kind, step_kind::rest);
 }
 
+TEST_F(fill_plan, the_scrub_of_a_bucket_gives_every_piece_its_turn) {
+  found.record.place = "s3://bucket";
+  for (int i = 0; i < 40; ++i)
+    add_file(std::to_string(i));
+  std::set<cid> sampled;
+  for (int day = 0; day < 3; ++day) {
+    pass(24h);
+    EXPECT_TRUE(step().reads_ranges);
+    EXPECT_EQ(step().files.size(), 16U);
+    for (const auto& each : step().files)
+      sampled.insert(each.record.piece);
+  }
+  EXPECT_EQ(sampled.size(), 40U);
+}
+
 TEST_F(fill_plan, frees_before_it_fills_and_no_file_holds_back_another) {
   found.expired = {{"pieces/old"}};
   found.missing = {piece_of("a", 1024), piece_of("b", 1024)};

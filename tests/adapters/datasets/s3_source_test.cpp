@@ -36,8 +36,8 @@ std::string url_for(const std::string& endpoint, const std::string& key, const s
   options.bucket = "photos";
   clients::s3_session session{options};
   auto call = session.begin({.verb = "GET", .key = key});
-  if (!moved_to.empty())
-    session.retry_delay(call, http::client_response{307, {{"Location", moved_to}}, {}});
+  if (result<http::client_response> moved = http::client_response{307, {{"Location", moved_to}}, {}}; !moved_to.empty())
+    session.retry_delay(call, moved);
   return session.next_attempt(call).url;
 }
 
@@ -54,6 +54,18 @@ TEST(s3_url, selects_the_style_and_keeps_its_path) {
     ASSERT_FALSE(parsed) << text;
     EXPECT_FALSE(to_string(parsed.error()).contains("hunter2"));
   }
+}
+
+TEST(s3_session, a_denied_write_is_repeated_once_on_a_condition) {
+  clients::s3_session session{{}};
+  auto call = session.begin(clients::s3_request::put("a", std::string{"data"}));
+  result<http::client_response> answer = http::client_response{403, {}, "<Code>AccessDenied</Code>"};
+  EXPECT_FALSE(session.next_attempt(call).fields.has("If-None-Match"));
+  ASSERT_TRUE(session.retry_delay(call, answer));
+  EXPECT_EQ(session.next_attempt(call).fields.get("If-None-Match"), "*");
+  answer = http::client_response{501, {}, "<Code>NotImplemented</Code>"};
+  EXPECT_FALSE(session.retry_delay(call, answer));
+  EXPECT_EQ(answer->status, 403);
 }
 
 TEST(s3_redirect, credentials_stay_in_the_configured_domain) {

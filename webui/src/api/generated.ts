@@ -2663,6 +2663,8 @@ export type Vault = {
   lostFiles: string[] // Up to 20 of the files that it cannot bring back, because their pieces are damaged or gone.
   sharesDisk: string // The node's folder or a backup's source, if that is on the same file system.
   pruning: boolean // A requested prune has not ended.
+  url: string // Its own S3 endpoint; empty for that of [dataset_s3].
+  protection: string // What its bucket protects against, and whether deletions free room; only in the response that adds it.
 }
 
 export type VaultList = {

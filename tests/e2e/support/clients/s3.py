@@ -31,9 +31,9 @@ class Response(NamedTuple):
 class Signer:
     """The signatures of one request: its own, and then those of its chunks."""
 
-    def __init__(self, secret: str, age: float = 0) -> None:
+    def __init__(self, secret: str, age: float = 0, time: str | None = None) -> None:
         # The node compares this with its own clock.
-        self.time = (datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=age)).strftime("%Y%m%dT%H%M%SZ")
+        self.time = time or (datetime.datetime.now(datetime.UTC) - datetime.timedelta(seconds=age)).strftime("%Y%m%dT%H%M%SZ")
         self.scope = f"{self.time[:8]}/us-east-1/s3/aws4_request"
         self.key = ("AWS4" + secret).encode()
         for step in self.scope.split("/"):

@@ -19,7 +19,7 @@ Handler = Callable[[str, str, dict[str, str], Any, bytes], Answer]
 
 
 @contextlib.contextmanager
-def serving(handle: Handler) -> Iterator[str]:
+def serving(handle: Handler, read_body: Callable[[Any, int], bytes] = lambda stream, size: stream.read(size)) -> Iterator[str]:
     """Yields the URL. `handle` gets the method, the path, the query, the headers and the body."""
     class Requests(http.server.BaseHTTPRequestHandler):
         protocol_version = "HTTP/1.1"
@@ -27,7 +27,7 @@ def serving(handle: Handler) -> Iterator[str]:
 
         def answer(self) -> None:
             url = urllib.parse.urlsplit(self.path)
-            body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
+            body = read_body(self.rfile, int(self.headers.get("Content-Length", 0)))
             query = dict(urllib.parse.parse_qsl(url.query, keep_blank_values=True))
             status, headers, content = handle(self.command, urllib.parse.unquote(url.path), query, self.headers, body)
             self.send_response(status)
