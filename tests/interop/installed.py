@@ -25,6 +25,7 @@ class CondaPackage(NamedTuple):
 KUBO = CondaPackage("kubo", "0.40.1=hfc2019e_0", "1601266f4374aed82578c8c4c986959f5b4f742fcc0a6155476c94e18c56d926")
 MINIO = CondaPackage("minio-server", "2025.01.20.14.49.07=hbcca054_1",
                      "4796c8444a65301727494bf2be4dadf18edaf5078e6018089bcf42cbbbfce6cf")
+RCLONE = CondaPackage("rclone", "1.73.3=h519d9b9_0", "abc51ffe154898416ab54bf766c14f2b81f3e0fc282a6daca4f16e9feddaf6fe")
 RESTIC = CondaPackage("restic", "0.18.1=ha8f183a_0", "47daa03e0cca13bfe1e2fc215c394c8cb1f068a0059d90fd7098a3b7bea28e30")
 
 
@@ -85,6 +86,13 @@ def restic_binary() -> str:
     if "RESTIC_BINARY" not in os.environ and (path := from_conda_forge("restic", RESTIC)):
         return path
     return find("restic", "RESTIC_BINARY", "restic 0.18")
+
+
+def rclone_binary() -> str:
+    """Debian 12's rclone on PATH has no `serve s3`, so conda-forge's goes first."""
+    if "RCLONE_BINARY" not in os.environ and (path := from_conda_forge("rclone", RCLONE)):
+        return path
+    return find("rclone", "RCLONE_BINARY", "rclone 1.73")
 
 
 def cluster_binary() -> str:
