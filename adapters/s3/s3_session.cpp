@@ -50,6 +50,14 @@ s3_request s3_request::drop_parts(std::string key, std::string upload) {
   return {"DELETE", std::move(key), {{"uploadId", std::move(upload)}}};
 }
 
+s3_session::s3_session(s3_options options) : options_{std::move(options)} {
+  const auto url = s3_url::parse(options_.url).value_or({options_.url, {}}); // the first request reports a wrong one
+  const auto bucket = "/" + http::percent_encode(options_.bucket);
+  options_.url = url.origin;
+  is_virtual_host_ = url.is_virtual_host;
+  bucket_path_ = is_virtual_host_ || url.path == bucket ? url.path : url.path + bucket; // consoles show such URLs
+}
+
 s3_call s3_session::begin(s3_request request) const {
   auto hash = to_hex(sha2_256(request.body.view));
   if (request.verb == "PUT") { // a bucket with a default retention refuses a write without it
@@ -63,13 +71,17 @@ s3_call s3_session::begin(s3_request request) const {
 http::client_request s3_session::next_attempt(s3_call& call) const {
   call.signed_after = corrections_;
   const auto& request = call.request;
-  signed_request what{request.verb, "/" + http::percent_encode(options_.bucket), request.query, request.fields,
-                      call.payload_hash};
+  auto origin = options_.url;
+  if (const auto scheme = origin.find("://"); is_virtual_host_)
+    origin.insert(scheme + 3, options_.bucket + ".");
+  signed_request what{request.verb, bucket_path_, request.query, request.fields, call.payload_hash};
   if (!request.key.empty())
     what.path += "/" + http::percent_encode(options_.prefix + request.key, true);
+  else if (is_virtual_host_)
+    what.path += "/";
   if (const auto& who = options_.who; !who.access_key.empty()) {
     const signing how{who, options_.region, "s3", amz_time(options_.now() + clock_offset_)};
-    what.fields.set("Host", http::parse_url(options_.url).value_or({}).authority);
+    what.fields.set("Host", http::parse_url(origin).value_or({}).authority);
     what.fields.set("x-amz-date", how.time);
     what.fields.set("x-amz-content-sha256", what.payload_hash);
     if (!who.session_token.empty())
@@ -78,7 +90,7 @@ http::client_request s3_session::next_attempt(s3_call& call) const {
   }
   const auto parts = std::max<std::size_t>(1, request.body.view.size() / options_.part_size);
   return {.verb = what.verb,
-          .url = options_.url + what.path + (what.query.empty() ? "" : "?" + canonical_query(what.query)),
+          .url = origin + what.path + (what.query.empty() ? "" : "?" + canonical_query(what.query)),
           .fields = std::move(what.fields),
           .body = request.body,
           .range = request.range, // need not be signed
@@ -88,7 +100,27 @@ http::client_request s3_session::next_attempt(s3_call& call) const {
           .timeout = options_.timeout * static_cast<std::int64_t>(parts)};
 }
 
-std::optional<loop::milliseconds> s3_session::retry_delay(s3_call& call, const result<http::client_response>& outcome) {
+/// Amazon S3 can forbid overwriting only by a policy that asks for `If-None-Match`. It is not sent unasked, because it
+/// also keeps a damaged object from being replaced, and B2 refuses it.
+std::optional<loop::milliseconds> s3_session::retry_delay(s3_call& call, result<http::client_response>& outcome) {
+  const auto delay = delay_of_same_request(call, outcome);
+  auto& request = call.request;
+  if (delay || !outcome || is_success(*outcome, request.wants))
+    return delay;
+  if (call.denial) {
+    outcome = *call.denial;
+    return std::nullopt;
+  }
+  const bool creates = request.wants == s3_result::completed_object || (request.verb == "PUT" && request.query.empty());
+  if (!creates || xml_text(outcome->body, "Code") != "AccessDenied")
+    return std::nullopt;
+  call.denial = *outcome;
+  request.fields.set("If-None-Match", "*");
+  return loop::milliseconds{0};
+}
+
+std::optional<loop::milliseconds> s3_session::delay_of_same_request(s3_call& call,
+                                                                    const result<http::client_response>& outcome) {
   if (!outcome) {
     const bool no_answer = outcome.error().code == errc::unreachable || outcome.error().code == errc::timeout;
     const bool hopeful = has_answered_ || call.retries.failures() + 1 < max_unanswered_attempts;

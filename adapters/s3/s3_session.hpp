@@ -1,5 +1,5 @@
 #pragma once
-// The part of the S3 client that does no I/O: it makes the requests for one bucket (path style), signs them, and
+// The part of the S3 client that does no I/O: it makes the requests for one bucket, signs them, and
 // decides whether and when each is repeated. s3_client drives it on a loop, and datasets::s3_store on its own thread.
 //
 // Every request can be repeated: its body is in memory and its SHA-256 is signed, so the server takes nothing damaged.
@@ -49,24 +49,29 @@ struct s3_call {
   retry_schedule retries;
   unsigned signed_after = 0; ///< the session's number of corrections at the last attempt
   unsigned corrections = 0;
+  std::optional<http::client_response> denial{}; ///< of a write, which is then repeated on a condition
 };
 
 class s3_session {
 public:
-  explicit s3_session(s3_options options) : options_{std::move(options)} {}
+  explicit s3_session(s3_options options);
 
   const s3_options& options() const { return options_; }
 
   s3_call begin(s3_request request) const;
   http::client_request next_attempt(s3_call& call) const;
-  /// Returns the delay before the next attempt, or nothing if `outcome` is final.
-  std::optional<loop::milliseconds> retry_delay(s3_call& call, const result<http::client_response>& outcome);
+  /// Returns the delay before the next attempt, or nothing if `outcome` is final. If a conditional write fails too,
+  /// `outcome` becomes the denial that led to it.
+  std::optional<loop::milliseconds> retry_delay(s3_call& call, result<http::client_response>& outcome);
 
 private:
+  std::optional<loop::milliseconds> delay_of_same_request(s3_call& call, const result<http::client_response>& outcome);
   /// Adopts the clock, the region or the new credentials that explain a refusal, and returns whether there were any.
   bool correct(const http::client_response& refusal);
 
-  s3_options options_;
+  s3_options options_; ///< its URL is an origin
+  std::string bucket_path_;
+  bool is_virtual_host_ = false;
   std::int64_t clock_offset_ = 0; ///< seconds by which the server's clock is ahead
   unsigned corrections_ = 0;
   bool has_answered_ = false;
