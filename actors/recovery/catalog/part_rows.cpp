@@ -1,5 +1,7 @@
 #include "actors/recovery/catalog/part_rows.hpp"
 
+#include "actors/collections/folder_sync/planned_file.hpp"
+#include "actors/model/collections/tables.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/catalog/pending_changes.hpp"
 #include "messages/support/log.hpp"
@@ -7,6 +9,7 @@
 #include "storage/records/derived_indexes.hpp"
 #include "storage/support/file.hpp"
 
+#include <algorithm>
 #include <set>
 
 #include <fcntl.h>
@@ -104,6 +107,25 @@ status write_rows_at(const row_source& from, const std::set<std::string>& positi
   return {};
 }
 
+result<std::string> without_change_stamp(const std::string& row) {
+  WEIR_TRY(auto entry, records::decode<collection_entry>(row));
+  std::erase_if(entry.headers, [](const entry_header& h) {
+    return h.name == folder_sync::change_stamp_header && h.value != folder_sync::busy_stamp;
+  });
+  return records::encode(entry);
+}
+
+/// A recovered node has no use for a file's inode and change time, and after a restore those of all files are new.
+result<bool> is_restamp(const records::reader& before, const mutation& m) {
+  WEIR_TRY(const auto old, m.table == table_id::collection_entries && m.value ? before.find_raw(m.table, m.key)
+                                                                              : std::optional<records::raw_record>{});
+  if (!old || !m.value)
+    return false;
+  WEIR_TRY(const auto from, without_change_stamp(old->value));
+  WEIR_TRY(const auto to, without_change_stamp(*m.value));
+  return from == to;
+}
+
 } // namespace
 
 result<std::string> write_base_rows(const row_source& from, const row_range& range, part_writer& out,
@@ -134,12 +156,22 @@ status write_changed_rows(const row_source& from, const records::record_store& s
                           const std::string& last, part_writer& out) {
   std::set<std::string> positions;
   const auto until = from.state.at();
+  bool has_deferred = false; // a row may wait for its last write, whatever that changed
   WEIR_CHECK(each_transaction(store, after, until, from.stopping, [&](const committed_ptr& t) -> result<bool> {
-    for (const auto& m : t->mutations)
-      if (auto position = row_position(m.table, m.key); is_in_catalog(m.table) && (last.empty() || position <= last))
+    const bool may_restamp = !has_deferred
+                             && std::ranges::contains(t->events, event_kind::collection_changed, &event::kind)
+                             && !std::ranges::contains(t->events, event_kind::entry_stored, &event::kind);
+    const auto before = may_restamp ? store.view_at(revision{t->rev.value - 1}) : fail(errc::not_found);
+    for (const auto& m : t->mutations) {
+      WEIR_TRY(const bool is_omitted, before ? is_restamp(**before, m) : false);
+      if (auto position = row_position(m.table, m.key);
+          !is_omitted && is_in_catalog(m.table) && (last.empty() || position <= last))
         positions.insert(std::move(position));
-    if (positions.size() >= from.max_keys)
+    }
+    if (positions.size() >= from.max_keys) {
       WEIR_CHECK(write_rows_at(from, std::exchange(positions, {}), t->rev, out));
+      has_deferred = true;
+    }
     return true;
   }));
   return write_rows_at(from, positions, until, out);

@@ -30,6 +30,7 @@ result<std::string> write_base_rows(const row_source& from, const row_range& ran
                                     std::optional<std::uint64_t> room = {});
 /// Writes the value in the state, or the deletion, of each row that was written after the revision. It leaves out
 /// those after the position `last`, unless that is empty. A deletion or a collection can be written more than once.
+/// An entry that only got a new change stamp can be left out.
 status write_changed_rows(const row_source& from, const records::record_store& store, revision after,
                           const std::string& last, part_writer& out);
 

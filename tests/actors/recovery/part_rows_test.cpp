@@ -1,3 +1,5 @@
+#include "actors/collections/folder_sync/planned_file.hpp"
+#include "actors/model/collections/tables.hpp"
 #include "actors/recovery/catalog/catalog_tables.hpp"
 #include "actors/recovery/catalog/part_rows.hpp"
 #include "storage/records/groups/content_groups.hpp"
@@ -43,6 +45,29 @@ TEST_F(catalog_rows, an_increment_of_more_keys_than_fit_in_memory_has_each_final
   EXPECT_EQ(increment(100), "a=3 b=2 c=4 gone");
   EXPECT_EQ(increment(2), "b=2 a=3 gone c=4");
   EXPECT_EQ(increment(2, recovery::row_position(rows, "b")), "b=2 a=3");
+}
+
+TEST_F(catalog_rows, an_increment_leaves_out_an_entry_that_only_got_a_new_change_stamp) {
+  const auto write = [&](const std::string& path, const std::string& etag, std::string_view stamp) {
+    collection_entry entry{.path = path, .etag = etag};
+    entry.headers.push_back({std::string{folder_sync::change_stamp_header}, std::string{stamp}});
+    return put(path, records::encode(entry), table_id::collection_entries);
+  };
+  const auto has = [&](const std::string& path, std::size_t max_keys) {
+    return increment(max_keys).contains(path + "=");
+  };
+  const event changed{event_kind::collection_changed};
+  commit(change({write("restamped", "1", "old"), write("edited", "1", "old"), write("busy", "1", "old")}));
+  commit(
+      change({write("restamped", "1", "new"), write("edited", "2", "new"), write("busy", "1", folder_sync::busy_stamp)},
+             {changed}));
+  EXPECT_FALSE(has("restamped", 100));
+  EXPECT_TRUE(has("edited", 100));
+  EXPECT_TRUE(has("busy", 100));
+
+  // With little memory, a row is written at its last change, even if that one is only a new stamp.
+  commit(change({write("edited", "2", "newer")}, {changed}));
+  EXPECT_TRUE(has("edited", 1));
 }
 
 TEST_F(catalog_rows, the_copies_of_a_group_count_but_regrouping_and_progress_do_not) {
