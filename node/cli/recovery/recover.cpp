@@ -10,6 +10,7 @@
 #include "node/cli/recovery/chain_options.hpp"
 #include "node/cli/recovery/default_setup.hpp"
 #include "node/cli/recovery/recovery_report.hpp"
+#include "node/cli/recovery/vault_api.hpp"
 #include "node/cli/seed_input.hpp"
 #include "node/cli/setup/vault_choice.hpp"
 #include "node/cli/support/api_command.hpp"
@@ -164,7 +165,7 @@ result<int> run_recovery(context& c) {
 } // namespace
 
 std::vector<command> recovery_commands() {
-  return {
+  std::vector<command> all{
       {"recover",
        "Rebuild a lost node from the seed words on standard input, and from the chain, a vault or both.",
        "--data ~/new --chain http://127.0.0.1:1234/rpc/v1 < words",
@@ -175,10 +176,6 @@ std::vector<command> recovery_commands() {
         {"vault", "PLACE", "also read this vault: a folder, or s3://BUCKET/PREFIX", true},
         {"at", "TIME", "with --vault alone: take the catalog that the vault had at this time"},
         {"quick", "", "do not read a vault's folder whole to find damaged files"},
-        {"vault-url", "URL",
-         "the endpoint of an S3 vault (default: `url` in [dataset_s3] of the default configuration file)"},
-        {"vault-region", "REGION", "its region"},
-        {"vault-credentials-file", "FILE", "its credentials, as for `credentials_file` in [dataset_s3]"},
         {"explorer", "URL", "list the deals with this chain explorer, such as https://filfox.info; a gateway needs it"},
         {"deal", "ID", "start from this deal of a piece with a catalog; without --explorer, newer deals are not found"},
         {"node", "TAG", "recover the node whose warm data sets have this tag, if several nodes share the seed"},
@@ -196,6 +193,8 @@ std::vector<command> recovery_commands() {
       resume_command(),
       store_restore_command(),
   };
+  std::ranges::move(vault_endpoint_options(), std::back_inserter(all.front().options));
+  return all;
 }
 
 } // namespace weir::cli

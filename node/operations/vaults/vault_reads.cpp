@@ -96,7 +96,8 @@ result<page<listed_content>> list_contents(const context& c, const no_request&) 
   const auto add = [&](const content& each) -> status {
     WEIR_TRY(const auto entries, collections::entries_of(*state, each.id));
     WEIR_TRY(const auto versions, collections::versions_of(*state, each.id));
-    if (entries.empty() && versions.empty() && each.state != content_state::removed && each.owner != recovery::catalog_owner)
+    if (entries.empty() && versions.empty() && each.state != content_state::removed
+        && each.owner != recovery::catalog_owner)
       found.items.push_back({each});
     return {};
   };
