@@ -10,6 +10,7 @@
 #include "messages/types/text.hpp"
 #include "storage/import/saved_patterns.hpp"
 #include "storage/records/groups/transaction_batch.hpp"
+#include "storage/support/deletion_guard.hpp"
 
 #include <algorithm>
 #include <filesystem>
@@ -156,9 +157,14 @@ result<std::uint64_t> check_first_deletions(const records::reader& state, const 
                                             const queue_job& before, const queue_job& job) {
   WEIR_TRY(const auto known, collections::find_by_name(state, node_owner, job.settings.target));
   const bool has_mirrored = before.settings.deletes;
-  if (!known || q.allow_deletions || q.allow_empty
-      || (has_mirrored && !before.paused && is_same_folder(before.settings.source, q)))
+  if (!known || q.allow_empty || (has_mirrored && !before.paused && is_same_folder(before.settings.source, q)))
     return std::uint64_t{0};
+  if (q.allow_deletions) {
+    std::error_code unreadable;
+    if (looks_unmounted(!std::filesystem::is_empty(q.source, unreadable), known->entries > 0, q.allow_empty))
+      return emptied_source_error(q.source);
+    return std::uint64_t{0};
+  }
   WEIR_TRY(const auto missing, find_missing_files(state, known->id, job.settings));
   if (missing.count <= (has_mirrored ? missing.stored / 2 : 0))
     return missing.count;

@@ -12,7 +12,7 @@ inline bool looks_unmounted(bool has_files, bool loses_files, bool allow_empty) 
 
 inline error emptied_source_error(const std::string& source) {
   return fail(errc::precondition,
-              "The folder has no files, so --delete would delete everything. Check that its disk is mounted, or "
+              "The folder has no files, so a run would delete everything. Check that its disk is mounted, or "
               "pass --allow-empty.",
               source);
 }

@@ -21,20 +21,23 @@ constexpr std::string_view vault_readme =
     R"(This is a vault of Weir: a copy of a node's data, which its seed words open.
 Do not change, rename or delete anything in it.
 
-To get the files back with Weir:
+To get files back with Weir:
+
+    weir ls --vault THIS_FOLDER < words.txt
+    weir get NAME -o OUTPUT --vault THIS_FOLDER < words.txt
+
+To rebuild the node, with its backups and their history:
 
     weir recover --vault THIS_FOLDER < words.txt
     weir node
-    weir ls
-    weir get NAME -o OUTPUT
 
-If the node had a network and should go on using it, add --chain URL to the first command.
+If the node had a network and should go on using it, add --chain URL to `weir recover`.
 
-To get them back without Weir, install Python 3, age and zstd, and run:
+To get files back without Weir, install Python 3, age and zstd, and run:
 
     python3 rescue.py pieces OUTPUT < words.txt
 
-The files of a backup are then in OUTPUT/local/collections/NAME.
+The files of a backup are then in OUTPUT/local/collections/NAME, with those that were deleted.
 
 pieces/ has the data, as Filecoin pieces. catalog/ has the node's records, as age files.
 )";

@@ -91,7 +91,7 @@ std::span<const condition_kind> condition_kinds() {
       {copy_unhealthy, "copy-unhealthy", warning, "A provider's copy has a lasting defect.",
        "`weir deal show UUID` says what the node does about it."},
       {vault_failing, "vault-failing", warning, "A vault cannot be kept complete.",
-       "Remove the cause that the message names, and run `weir vault sync VAULT`."},
+       "Do what the message advises, or remove its cause and run `weir vault sync VAULT`."},
       {vault_read_only, "vault-read-only", warning,
        "A vault has changes that this node lacks, so nothing is written to it.",
        "To get those changes, recover with `weir recover --vault`. To go on without them, run `weir vault sync VAULT "

@@ -23,8 +23,10 @@ status pause_folder_readers(const step_context& c) {
   WEIR_CHECK(c.writer.change_each<queue::queue_job>([&c](queue::queue_job& job) {
     if (job.settings.kind != "folder" || std::exchange(job.paused, true))
       return false;
-    c.found.warn("paused-job", "The job " + job.name + " is paused. Resume it when its files are back in "
-                                   + job.settings.source + ".");
+    const auto& s = job.settings;
+    c.found.warn("paused-job", "The job " + job.name + " is paused. When its files are back in " + s.source
+                                   + ", resume it with `weir "
+                                   + (s.is_backup() ? "backup DIR " + s.target : "queue resume " + job.name) + "`.");
     return true;
   }));
   return c.writer.change_each<dataset>([&c](dataset& set) {

@@ -35,6 +35,8 @@ result<int> remove_collection_entries(context& c, const api_request& request) {
 result<int> delete_collection(context& c, const api_request& request) {
   WEIR_TRY(const auto found, c.node().get(request.path));
   const auto jobs = c.node().get("/queue/jobs").value_or({}); // not every key may list them
+  if (!c.given().has("dry-run"))
+    WEIR_CHECK(request.send(c));
   for (const auto& job : jobs["items"].items)
     if (job["kind"].text == "folder" && job["target"].text == found["name"].text
         && job["owner"].text == found["owner"].text)
@@ -42,8 +44,6 @@ result<int> delete_collection(context& c, const api_request& request) {
                       ? "warning: the job {name} is declared in the configuration, and creates the collection again."
                       : "Deleting the collection ends the job {name}, which stores {source} in it.",
                   job));
-  if (!c.given().has("dry-run"))
-    WEIR_CHECK(request.send(c));
   const auto files = found["files"].u64().value_or(0);
   return report_removal(c, c.argument(0), "the collection with " + counted(files, "file"), {});
 }

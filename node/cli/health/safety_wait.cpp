@@ -130,8 +130,21 @@ private:
       problem = trouble_of_vaults(c_);
     show(has_safe_files ? "The files are safe. Waiting until the run's names and deletions are too."
                         : "contents: " + verdict_counts(summary) + (problem.empty() ? "." : ". " + problem));
-    WEIR_CHECK(await_change(c_, name, from, awaits_head || !has_flushed_ ? eventless_wait : max_event_wait));
+    const bool may_sync = has_safe_files && node["needsVault"].boolean() && !has_synced_;
+    const auto began = std::chrono::steady_clock::now();
+    WEIR_CHECK(
+        await_change(c_, name, from, awaits_head || !has_flushed_ || may_sync ? eventless_wait : max_event_wait));
+    if (may_sync && std::chrono::steady_clock::now() - began >= eventless_wait)
+      sync_vaults();
     return std::optional<std::string>{};
+  }
+
+  /// After many runs in one hour, a vault writes its next catalog only on request.
+  void sync_vaults() {
+    has_synced_ = true;
+    for (const auto& vault : read_vaults(c_).items)
+      if (vault["state"].text != "absent") // a key that may not ask waits for the catalog's interval
+        std::ignore = c_.node().send("POST", "/vaults/" + coded(vault["name"].text) + "/sync", "{}");
   }
 
   /// Whether the files that the collection had at the first call are safe.
@@ -173,7 +186,7 @@ private:
   patience restarts_{[this](const std::string& text) { c_.note(text); }};
   std::string shown_, moment_;
   std::uint64_t awaited_run_ = 0;
-  bool has_begun_ = false, has_flushed_ = false, has_explained_ = false, may_get_overflow_ = true;
+  bool has_begun_ = false, has_flushed_ = false, has_explained_ = false, has_synced_ = false, may_get_overflow_ = true;
 };
 
 } // namespace safety_wait
@@ -192,7 +205,9 @@ std::string verdict_counts(const json::value& summary) {
 
 result<std::string> await_safety(context& c, const std::string& name) {
   WEIR_TRY(auto target, resolve_name(c, name, {.whole_name = true, .quiet = true}));
-  return safety_wait::waiter{c, name, std::move(target)}.run();
+  WEIR_TRY(const auto verdict, safety_wait::waiter(c, name, target).run());
+  const auto run = read_last_runs(c, target)["incompleteRun"];
+  return run["isBackup"].boolean() && run["state"].text == "failed" ? "failed" : verdict;
 }
 
 } // namespace weir::cli

@@ -7,8 +7,8 @@ namespace weir::cli {
 /// "2 safe, 1 in progress"
 std::string verdict_counts(const json::value& summary);
 
-/// Waits for a running backup, and then until what the name had at that time is safe. Returns "safe", or the verdict
-/// that waiting cannot improve.
+/// Waits for a running backup, and then until what the name had at that time is safe. Returns "safe", the verdict
+/// that waiting cannot improve, or "failed" if the backup's newest run has failed.
 result<std::string> await_safety(context& c, const std::string& name);
 
 } // namespace weir::cli

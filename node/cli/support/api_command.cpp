@@ -128,7 +128,7 @@ api_output as_line(std::string pattern, std::string note) {
   return with_printer([pattern = std::move(pattern), note = std::move(note)](context& c, const json::value& answer) {
     c.line(fill(pattern, answer, c.given().arguments));
     if (!note.empty())
-      c.note(note);
+      c.note(fill(note, answer, c.given().arguments));
   });
 }
 

@@ -110,6 +110,8 @@ std::size_t deals_at_least(const json::value& content, std::string_view state) {
 std::string copies_text(const json::value& content) {
   if (content["copies"].u64() == 0)
     return "none required";
+  if (content["verdict"].text == "safe" && deals_at_least(content, "active") == 0)
+    return "enough copies"; // in a vault
   return std::to_string(deals_at_least(content, "active")) + " of " + content["copies"].string() + " active";
 }
 

@@ -1,0 +1,45 @@
+#!/usr/bin/env python3
+"""`weir status NAME --wait` on a node whose only copies are in a vault."""
+import pathlib
+import shutil
+
+from support.checks import same
+from support.harness import check, run_tests, write_tree
+from support.recovery.vaults import NAME, computer, other_disk
+
+RUNS = 16  # more than the catalogs that a vault gets in an hour unasked
+
+
+def a_wait_ends_after_many_runs_in_one_hour(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, {str(number): b"%d" % number for number in range(3 * RUNS)})
+    with other_disk() as disk, computer(folder) as home:
+        home.init("--vault", disk / "vault")
+        home.start()
+        for number in range(RUNS):
+            (source / str(number)).unlink()
+            run = home.back_up(source)
+            home.run("status", NAME, "--wait")
+            same(home.named_run(), run)
+
+
+def a_wait_fails_after_a_failed_run(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, {"a": b"a"})
+    with other_disk() as disk, computer(folder) as home:
+        home.init("--vault", disk / "vault")
+        home.start()
+        home.back_up(source)
+        home.run("status", NAME, "--wait")
+        listed = home.call("ls").stdout
+        check("0 of 2" not in listed, listed)
+        shutil.rmtree(source)
+        home.run("queue", "run", NAME)
+        home.refuses("did not finish", "status", NAME, "--wait")
+        write_tree(source, {"a": b"a"})
+        home.back_up(source)
+        home.run("status", NAME, "--wait")
+
+
+if __name__ == "__main__":
+    run_tests([a_wait_ends_after_many_runs_in_one_hour, a_wait_fails_after_a_failed_run])
