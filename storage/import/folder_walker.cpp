@@ -68,7 +68,7 @@ std::string resolved_source(const std::string& source) {
 }
 
 folder_walker::folder_walker(std::string source, walker_options options)
-    : options_{std::move(options)}, path_{std::move(source)} {
+    : options_{std::move(options)}, path_{std::move(source)}, is_absolute_{path_.starts_with('/')} {
   path_.erase(path_.find_last_not_of('/') + 1);
   source_size_ = path_.size();
 }
@@ -80,7 +80,7 @@ int folder_walker::base() const {
 const char* folder_walker::relative_path() const {
   if (options_.top)
     return way_.empty() ? "." : name();
-  return path_.empty() ? "/" : path_.c_str();
+  return path_.empty() && is_absolute_ ? "/" : path_.c_str();
 }
 
 folder_walker::kind folder_walker::type() const {

@@ -85,6 +85,7 @@ private:
 
   walker_options options_;
   std::string path_;
+  bool is_absolute_; ///< tells the root from an empty source, which names nothing
   std::size_t source_size_;
   std::vector<level> way_;
   kind type_ = kind::folder;
