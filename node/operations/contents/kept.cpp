@@ -3,6 +3,7 @@
 #include "actors/cluster/data/user_blocks.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/contents/unverified.hpp"
+#include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/store/holdings/pins.hpp"
 #include "actors/store/retrieval/block_search.hpp"
 #include "messages/actors/block_reads.hpp"
@@ -13,14 +14,20 @@ namespace weir::api {
 
 namespace {
 
-/// A content of the caller's: local ones first, and unverified ones last.
+/// A content of the caller's: local ones first, unverified ones late, and a data set's CAR with that root last.
 result<std::optional<content>> content_of(const caller& who, const records::reader& r, const std::vector<cid>& names) {
   std::optional<content> best;
-  const auto can_improve = [&best] { return !best || best->unverified || !best->local; };
+  bool is_best_a_car = false;
+  const auto can_improve = [&] { return !best || is_best_a_car || best->unverified || !best->local; };
   const auto visit = [&](const records::stored<content>& found) -> result<bool> {
-    bool theirs = who.sees(found.value.owner) && found.value.state != content_state::removed;
-    if (theirs && (!best || best->unverified || (found.value.local && !best->local)))
+    if (!who.sees(found.value.owner) || found.value.state == content_state::removed)
+      return can_improve();
+    WEIR_TRY(const auto mark, datasets::managed_content(r, found.value.id));
+    const bool is_car = mark && !mark->is_index;
+    if (!best || (is_car == is_best_a_car ? best->unverified || (found.value.local && !best->local) : is_best_a_car)) {
       best = found.value;
+      is_best_a_car = is_car;
+    }
     return can_improve();
   };
   for (const auto& name : names)

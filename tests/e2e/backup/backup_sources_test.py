@@ -238,6 +238,8 @@ def every_run_and_every_way_in_gives_the_source_as_it_was(folder: pathlib.Path) 
             out = fetch(home, "get", name)
             same((shape_of(out), hard_links_of(out)), (shape, links))
         home.run("sync", source, "synced")
+        home.run("prep", "start", "--name", "earlier", "--path", source)  # its CAR has the same root as the upload
+        home.run("prep", "status", "earlier", "--watch")
         home.run("add", source, "--name", "added")
         home.run("prep", "start", "--name", "prepared", "--path", source)
         home.run("prep", "status", "prepared", "--watch")
