@@ -53,7 +53,7 @@ def a_backup_takes_over_nothing_by_accident(folder: pathlib.Path) -> None:
             check(done.returncode != 0 and text in done.stderr, done)
         same(weir(api, "backup", folder / "a/docs")[0]["target"], "docs")
         same(api.get("/api/v1/collections/docs")["versioning"], "on")
-        check("queue rm docs" in run_weir("backup", folder / "b/docs", "docs", "--api", api.base).stderr, "two folders share it")
+        check("--allow-deletions" in run_weir("backup", folder / "b/docs", "docs", "--api", api.base).stderr, "two folders share it")
         same(weir(api, "backup", folder / "backup")[0]["name"], "backup-2")
 
 
