@@ -67,7 +67,7 @@ using record_change = std::function<void(collection&)>;
 status add_change(records::transaction_batch& batch, const caller& who, const collection_id& id,
                   const record_change& apply, const policy_change& policy, collection_view& out) {
   WEIR_TRY(const auto before, get_collection(batch, id));
-  WEIR_TRY(auto jobs, jobs_of(batch, before.value));
+  WEIR_TRY(auto jobs, jobs_of_collection(batch, before.value));
   WEIR_CHECK(batch.add(change_collection(batch, id, apply)));
   WEIR_TRY(auto changed, get_collection(batch, id));
   if (changed.value.name != before.value.name) {

@@ -14,7 +14,7 @@ bool is_configured_job(const queue::queue_job& job) {
 
 } // namespace
 
-result<std::vector<queue::queue_job>> jobs_of(const records::reader& state, const collection& target) {
+result<std::vector<queue::queue_job>> jobs_of_collection(const records::reader& state, const collection& target) {
   WEIR_TRY(const auto named, find_by_name(state, target.owner, target.name)); // several can have the name
   WEIR_TRY(auto jobs, queue::list_jobs(state, target.owner));
   std::erase_if(jobs, [&](const queue::queue_job& job) {
@@ -44,7 +44,7 @@ status remove_job_with_stretches(records::transaction_batch& batch, const queue:
 }
 
 status remove_jobs_of(records::transaction_batch& batch, const collection& target, const clock_reading& now) {
-  WEIR_TRY(const auto jobs, jobs_of(batch, target));
+  WEIR_TRY(const auto jobs, jobs_of_collection(batch, target));
   for (const auto& job : jobs)
     if (!is_configured_job(job))
       WEIR_CHECK(remove_job_with_stretches(batch, job, now));

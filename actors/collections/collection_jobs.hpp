@@ -8,7 +8,7 @@
 namespace weir::collections {
 
 /// The folder jobs that write to the collection.
-result<std::vector<queue::queue_job>> jobs_of(const records::reader& state, const collection& target);
+result<std::vector<queue::queue_job>> jobs_of_collection(const records::reader& state, const collection& target);
 
 /// Gives the jobs of a collection its new name. errc::precondition for a job of the configuration.
 status retarget_jobs(records::transaction_batch& batch, std::vector<queue::queue_job> jobs, const std::string& name);

@@ -122,9 +122,9 @@ def intact_blocks(path: Path) -> Iterator[tuple[int, bytes, int, bytes]]:  # as 
 
 def salvage_pack(piece: Path, pack: Path, key: bytes) -> None:  # `age` stops at a damaged chunk; this writes zeros for it
     try:
-        from cryptography.exceptions import InvalidTag
-        from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X25519PublicKey
-        from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305
+        from cryptography.exceptions import InvalidTag  # type: ignore[import-not-found]
+        from cryptography.hazmat.primitives.asymmetric.x25519 import X25519PrivateKey, X25519PublicKey  # type: ignore[import-not-found]
+        from cryptography.hazmat.primitives.ciphers.aead import ChaCha20Poly1305  # type: ignore[import-not-found]
     except ImportError:
         raise ValueError("It is damaged. Install the Python package `cryptography` to rescue the rest of it.") from None
     def cipher(material: bytes, salt: bytes, info: bytes) -> Any:
@@ -136,7 +136,8 @@ def salvage_pack(piece: Path, pack: Path, key: bytes) -> None:  # `age` stops at
     (share, wrapped), identity = (base64.b64decode(text + b"=") for text in stanza.groups()), X25519PrivateKey.from_private_bytes(key)
     secret, own = (identity.exchange(X25519PublicKey.from_public_bytes(point)) for point in (share, b"\x09" + bytes(31)))
     try:
-        payload = cipher(cipher(secret, share + own, b"age-encryption.org/v1/X25519").decrypt(bytes(12), wrapped, None), header[-16:], b"payload")
+        file_key = cipher(secret, share + own, b"age-encryption.org/v1/X25519").decrypt(bytes(12), wrapped, None)
+        payload = cipher(file_key, header[-16:], b"payload")
     except InvalidTag:
         raise ValueError("It did not open. Are the words right, and spelled out?") from None
     end, number = start + len(header), 0

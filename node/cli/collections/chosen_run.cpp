@@ -1,6 +1,6 @@
 #include "node/cli/collections/chosen_run.hpp"
 
-#include "node/cli/collections/run_headline.hpp"
+#include "node/cli/support/run_headline.hpp"
 
 #include <algorithm>
 

@@ -2,10 +2,10 @@
 
 #include "adapters/json/build.hpp"
 #include "messages/types/times.hpp"
-#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/recovery/vault_api.hpp"
 #include "node/cli/support/api_command.hpp"
 #include "node/cli/support/mistakes.hpp"
+#include "node/cli/support/run_headline.hpp"
 #include "node/cli/support/shared.hpp"
 
 #include <map>

@@ -3,10 +3,10 @@
 #include "actors/support/service/access.hpp"
 #include "adapters/json/build.hpp"
 #include "node/cli/collections/collections.hpp"
-#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/filecoin/data_reduction.hpp"
 #include "node/cli/filecoin/warm.hpp"
 #include "node/cli/recovery/vault_commands.hpp"
+#include "node/cli/support/run_headline.hpp"
 
 namespace weir::cli {
 

@@ -1,12 +1,12 @@
 #include "node/cli/health/safety_wait.hpp"
 
-#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/collections/snapshot_commands.hpp"
 #include "node/cli/patience.hpp"
 #include "node/cli/recovery/vault_commands.hpp"
 #include "node/cli/store/wait.hpp"
 #include "node/cli/support/api_command.hpp"
 #include "node/cli/support/await_event.hpp"
+#include "node/cli/support/run_headline.hpp"
 
 namespace weir::cli {
 

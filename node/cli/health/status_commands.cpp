@@ -1,5 +1,4 @@
 // status and explain.
-#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/collections/snapshot_commands.hpp"
 #include "node/cli/datasets/commands.hpp"
 #include "node/cli/filecoin/warm.hpp"
@@ -12,6 +11,7 @@
 #include "node/cli/support/copies_warning.hpp"
 #include "node/cli/support/named_commands.hpp"
 #include "node/cli/support/resolved_name.hpp"
+#include "node/cli/support/run_headline.hpp"
 
 namespace weir::cli {
 

@@ -2,10 +2,10 @@
 
 #include "adapters/json/build.hpp"
 #include "messages/types/text.hpp"
-#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/setup/vault_choice.hpp"
 #include "node/cli/support/api_command.hpp"
 #include "node/cli/support/await_event.hpp"
+#include "node/cli/support/run_headline.hpp"
 #include "node/cli/support/shared.hpp"
 
 #include <algorithm>

@@ -1,8 +1,8 @@
 #include "node/cli/setup/systemd_service.hpp"
 
 #include "actors/model/queue/daily_time.hpp"
-#include "node/cli/collections/run_headline.hpp"
 #include "node/cli/saved_login.hpp"
+#include "node/cli/support/run_headline.hpp"
 #include "node/cli/support/run_program.hpp"
 #include "node/config/default_file.hpp"
 #include "node/config/options.hpp"

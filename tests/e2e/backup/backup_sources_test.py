@@ -162,7 +162,7 @@ def new_inodes_cost_no_read(folder: pathlib.Path) -> None:
         home.back_up(source)
         inodes = [(source / name).stat().st_ino for name in files]
         subprocess.run(["umount", folder / "disk"], check=True)
-        loop = subprocess.run(["losetup", "--find", "--show", folder / "disk.img"], capture_output=True, text=True, check=True).stdout.strip()
+        loop = subprocess.check_output(["losetup", "--find", "--show", folder / "disk.img"], text=True).strip()
         subprocess.run(["mount.exfat-fuse", loop, folder / "disk"], capture_output=True, check=True)
         subprocess.run(["losetup", "--detach", loop], check=True)
         check([(source / name).stat().st_ino for name in reversed(files)] != inodes[::-1], "the inodes have stayed")

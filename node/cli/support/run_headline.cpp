@@ -1,4 +1,4 @@
-#include "node/cli/collections/run_headline.hpp"
+#include "node/cli/support/run_headline.hpp"
 
 #include "node/cli/support/api_command.hpp"
 #include "node/support/wall_clock.hpp"
