@@ -6,6 +6,7 @@
 #include "actors/health/conditions/owned_condition.hpp"
 #include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/replications.hpp"
 #include "actors/model/queue/daily_time.hpp"
 #include "actors/model/queue/job_records.hpp"

@@ -102,7 +102,7 @@ result<page<listed_content>> list_contents(const context& c, const no_request&) 
     return {};
   };
   WEIR_CHECK(state->each<content>([&](const stored<content>& row) { return (read = add(row.value)).ok(); }));
-  WEIR_CHECK(read);
+  WEIR_CHECK(std::move(read));
   return found;
 }
 
