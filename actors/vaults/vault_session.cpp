@@ -52,6 +52,12 @@ result<snapshot> journaled_state(const records::record_store& store) {
   return head < state->at() ? store.view_at(head) : result<snapshot>{std::move(state)};
 }
 
+/// A bucket can be emptied after it was recognized. A listing tells, also where reads are refused.
+status confirm_bucket(vault_store& store, const vault& record) {
+  WEIR_TRY(const auto top, store.list({}));
+  return top.contains(mark_file) ? status{} : fail(errc::changed, "The vault's files were deleted.", record.place);
+}
+
 } // namespace
 
 status vault_session::check_running() const {
@@ -266,7 +272,7 @@ result<session_survey> vault_session::survey(const std::string& name) {
   WEIR_TRY(static_cast<piece_survey&>(found), survey_pieces(state, found.record, listed));
   WEIR_CHECK(read_catalog(found));
   if (has_sound_mark_) // the listings of an empty mount point, or of another disk, must not count
-    WEIR_CHECK(confirm_place(found.record));
+    WEIR_CHECK(found.record.is_folder() ? confirm_place(found.record) : confirm_bucket(*store_, found.record));
   if (!found.read_only.any() && !repair_layout(found.record)) // the next write reports what is wrong
     is_prepared_ = false;
   WEIR_TRY(place_, store_->probe());

@@ -77,9 +77,22 @@ def a_refusal_is_not_damage(folder: pathlib.Path) -> None:
         refuse_reads(bucket, "nothing", "")
         same(home.run("vault", "check")["damaged"], 0)
 
+        home.sync()  # a new base follows the refused catalog
         bucket.versions.clear()
         check("emptied" in home.sync(expect=1)["problem"]["message"], "an emptied bucket is called absent")
         same(home.conditions()["vault-failing:main"]["severity"], "warning")
+
+
+def a_bucket_that_is_emptied_during_a_sync_warns(folder: pathlib.Path) -> None:
+    with home_with_bucket(folder, Service()) as (home, bucket):
+        def empty_once_the_vault_was_recognized(_: str, key: str, query: object) -> None:
+            if not key and "pieces" in str(query):
+                bucket.refuses = lambda *_: None
+                bucket.versions.clear()
+
+        home.sync()
+        bucket.refuses = empty_once_the_vault_was_recognized
+        check("emptied" in home.sync(expect=1)["problem"]["message"], "it was filled again without a word")
 
 
 def a_refusal_holds_back_nothing_else(folder: pathlib.Path) -> None:
@@ -216,5 +229,6 @@ def the_upload_limit_holds_within_a_request(folder: pathlib.Path) -> None:
 
 if __name__ == "__main__":
     run_tests([a_locked_bucket_takes_every_run, a_refusal_is_not_damage, a_refusal_holds_back_nothing_else,
+               a_bucket_that_is_emptied_during_a_sync_warns,
                each_service_has_its_own_endpoint_and_key, versions_survive_ransomware, a_bucket_that_was_filled_again_gives_its_newest_run,
                the_daily_check_reads_ranges, the_upload_limit_holds_within_a_request])
