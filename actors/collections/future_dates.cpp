@@ -2,6 +2,7 @@
 
 #include "actors/collections/sync_runs.hpp"
 #include "actors/model/collections/held_deletions.hpp"
+#include "actors/model/contents/content_versions.hpp"
 #include "actors/model/contents/wrong_clock.hpp"
 
 #include <algorithm>
@@ -121,7 +122,26 @@ result<std::optional<correction>> plan_correction(const records::reader& state, 
       correction{id, after, before == runs.end() ? to : std::max(to, unix_ms{time_of(*before).value + 1})}};
 }
 
+result<unix_ms> latest_date(const records::reader& state, const collection_id& id) {
+  unix_ms latest{};
+  const auto take = [&latest](const auto& row) { latest = std::max(latest, time_of(row.value)); };
+  WEIR_CHECK(state.each<collection_entry>(take, {records::encode_prefix(id), {}}));
+  WEIR_CHECK(state.each<entry_version>(take, {records::encode_prefix(id), {}}));
+  return latest;
+}
+
 } // namespace redating
+
+task<unix_ms> find_future_date(const request_context& c, collection_id id) {
+  const auto state = c.newest();
+  const unix_ms after{c.now().value + clock_reading::tolerance_ms};
+  WEIR_TRY(const auto totals, totals_of(*state, id));
+  WEIR_TRY(const auto runs, runs_of(*state, id));
+  if (latest_time_of(totals) <= after
+      && std::ranges::none_of(runs, [after](const sync_run& run) { return redating::time_of(run) > after; }))
+    return unix_ms{};
+  return c.run_blocking(pool_lane::read, [state, id] { return redating::latest_date(*state, id); });
+}
 
 /// The runs come last, because they show that the correction is not complete.
 task<nothing> correct_future_dates(const request_context& c, collection_id id, std::uint64_t number) {

@@ -10,4 +10,8 @@ namespace weir::collections {
 /// nothing expires earlier. It can be repeated after an error.
 task<nothing> correct_future_dates(const request_context& c, collection_id id, std::uint64_t number);
 
+/// The latest date of a file or version, if a run or a write is dated in the future; otherwise 0. A run must not end
+/// before it. Such dates stay where nothing shows which clock was wrong.
+task<unix_ms> find_future_date(const request_context& c, collection_id id);
+
 } // namespace weir::collections

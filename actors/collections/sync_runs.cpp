@@ -169,9 +169,10 @@ status record_totals(const records::reader& state, const std::vector<sync_run>& 
 
 /// `survey` is set for a run of a backup that has reached its end.
 task<run_view> commit_end_of_run(const request_context& c, const end_run_request& q,
-                                 std::optional<coverage_survey> survey) {
+                                 std::optional<coverage_survey> survey, unix_ms future_date) {
   return c.commit<run_view>(
-      [&c, &q, survey = std::move(survey)](const records::reader& state, run_view& out) -> result<transaction_builder> {
+      [&c, &q, survey = std::move(survey), future_date](const records::reader& state,
+                                                        run_view& out) -> result<transaction_builder> {
         WEIR_TRY(const auto parent, find_collection(c.who, state, q.id));
         WEIR_TRY(const auto before, state.find<sync_run>({parent.id, ~q.run}));
         if (!before)
@@ -186,7 +187,8 @@ task<run_view> commit_end_of_run(const request_context& c, const end_run_request
         // The end selects the run's files, even those that a member with a slightly faster clock has written.
         WEIR_TRY(const auto totals, totals_of(state, parent.id));
         const auto now = c.now(), written = latest_time_of(totals);
-        run.ended = written.value <= now.value + clock_reading::tolerance_ms ? std::max(now, written) : now;
+        run.ended =
+            std::max({now, future_date, written.value <= now.value + clock_reading::tolerance_ms ? written : now});
         auto outcome = q.outcome; // the node has noted the additions that the run deleted
         outcome.notes.insert(outcome.notes.begin(), run.outcome.notes.begin(), run.outcome.notes.end());
         run.outcome = stored_outcome(std::move(outcome));
@@ -228,7 +230,8 @@ task<run_view> on_end_run(const request_context& c, const end_run_request& given
     const auto read = [state = c.newest(), id = parent.id, q] { return survey_coverage(*state, id, q); };
     WEIR_AWAIT(survey, c.run_blocking(pool_lane::read, read));
   }
-  WEIR_AWAIT(auto ended, commit_end_of_run(c, q, std::move(survey)));
+  WEIR_AWAIT(const auto future_date, find_future_date(c, parent.id));
+  WEIR_AWAIT(auto ended, commit_end_of_run(c, q, std::move(survey), future_date));
   co_return ended;
 }
 

@@ -5,7 +5,7 @@ import shutil
 
 from support.checks import same
 from support.harness import check, run_tests, write_tree
-from support.recovery.vaults import NAME, computer, other_disk
+from support.recovery.vaults import NAME, computer, other_disk, tree_of
 
 RUNS = 16  # more than the catalogs that a vault gets in an hour unasked
 
@@ -41,5 +41,22 @@ def a_wait_fails_after_a_failed_run(folder: pathlib.Path) -> None:
         home.run("status", NAME, "--wait")
 
 
+def a_run_is_safe_soon_after_the_clock_was_put_back(folder: pathlib.Path) -> None:
+    source = folder / "source"
+    write_tree(source, {"a": b"a"})
+    with other_disk() as disk, computer(folder) as home:
+        home.init("--vault", disk / "vault")
+        for error, name in (("10h", "ahead"), ("0s", "right")):  # too little to tell which clock was wrong
+            home.clock = {"WEIR_DEVNET_CLOCK_ERROR": error}
+            home.start()
+            write_tree(source, {name: name.encode()})
+            home.run("sync", source, NAME)
+            home.sync()
+            same(home.download(), tree_of(source))
+            same(home.named_run(), home.get(f"/collections/{NAME}/runs")["items"][0]["number"])
+            home.node.stop()
+
+
 if __name__ == "__main__":
-    run_tests([a_wait_ends_after_many_runs_in_one_hour, a_wait_fails_after_a_failed_run])
+    run_tests([a_wait_ends_after_many_runs_in_one_hour, a_wait_fails_after_a_failed_run,
+               a_run_is_safe_soon_after_the_clock_was_put_back])
