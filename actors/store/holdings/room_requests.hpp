@@ -28,6 +28,8 @@ struct check_upload_room {
 struct await_upload_room {
   static constexpr auto service = service_ids::disk_room;
   using response = bool;
+  static constexpr std::chrono::milliseconds timeout{
+      0}; // after a pause, another one would expire together with its own
   std::uint64_t size = 0;
   std::shared_ptr<const std::atomic<bool>> cancelled{};
 };
