@@ -19,6 +19,13 @@ constexpr std::uint64_t page_size = 4 * kib;
 /// The folder stays above the first, so that no day deletes most of it, which would be a condition.
 constexpr std::size_t min_files = 10, max_files = 24;
 
+bool has_bytes(const fs::path& path, const model_file& file) {
+  std::string found(file.size + 1, '\0');
+  std::ifstream in{path, std::ios::binary};
+  found.resize(static_cast<std::size_t>(in.read(found.data(), std::ssize(found)).gcount()));
+  return found.size() == file.size && found == file.bytes();
+}
+
 } // namespace
 
 std::string model_file::bytes() const {
@@ -44,13 +51,9 @@ void write_model_file(const fs::path& path, const model_file& file) {
 }
 
 std::string first_difference(const fs::path& folder, const file_tree& files) {
-  for (const auto& [path, file] : files) {
-    std::string found(file.size + 1, '\0');
-    std::ifstream in{folder / path, std::ios::binary};
-    found.resize(static_cast<std::size_t>(in.read(found.data(), std::ssize(found)).gcount()));
-    if (found != file.bytes())
+  for (const auto& [path, file] : files)
+    if (!has_bytes(folder / path, file))
       return path;
-  }
   for (const auto& entry : fs::recursive_directory_iterator{folder})
     if (auto path = entry.path().lexically_relative(folder).string(); !entry.is_directory() && !files.contains(path))
       return path;
@@ -75,6 +78,17 @@ void source_folder::put(const std::string& path, const model_file& file) {
   trace(trace_level::events, "the user writes " + path + ", " + std::to_string(file.size) + " bytes");
   write_model_file(top_ / path, file);
   files_[path] = file;
+  history_.emplace(path, file);
+}
+
+file_tree source_folder::identify(const fs::path& folder) const {
+  file_tree found;
+  for (const auto& [path, file] : history_)
+    if (has_bytes(folder / path, file))
+      found[path] = file;
+  if (const auto path = first_difference(folder, found); !path.empty())
+    fail_run("a night comes back as it was", "The user has never written these bytes to " + path + ".");
+  return found;
 }
 
 // Empty folders go too, because a run takes one for a disk that is not mounted.

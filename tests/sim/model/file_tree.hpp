@@ -34,6 +34,8 @@ public:
   /// A day's work: files are added, edited, copied, renamed and deleted. On some days nothing changes.
   void change();
   void add_large_files(int count, std::uint64_t size);
+  /// The files of a download, each of which must be a version that this folder has had.
+  file_tree identify(const std::filesystem::path& folder) const;
   /// The folder has been restored from a backup, and has these files.
   void adopt(file_tree restored) { files_ = std::move(restored); }
 
@@ -46,6 +48,7 @@ private:
   std::filesystem::path top_;
   dice dice_;
   file_tree files_;
+  std::multimap<std::string, model_file> history_;
   std::uint64_t paths_made_ = 0;
 };
 

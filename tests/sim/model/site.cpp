@@ -26,6 +26,12 @@ site::site(const plan& chosen, const std::filesystem::path& folder, std::uint64_
     : setup{chosen}, folder{folder}, network{folder / "devnet", seed}, node{folder / "home"}, source{folder / "files",
                                                                                                      file_choices} {}
 
+void site::note_partial_runs() {
+  for (const auto& run : node.get("collections/" + backup_name + "/runs?limit=20")["items"].items)
+    if (run["state"].text == "partial" && run["reachedEnd"].boolean())
+      partial_runs.try_emplace(run["number"].i64().value(), source.files(), run["failed"].u64().value());
+}
+
 std::filesystem::path site::download(const std::string& name, const std::string& owner) {
   const auto target = folder / "download";
   std::filesystem::remove_all(target);

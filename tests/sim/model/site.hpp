@@ -23,6 +23,12 @@ struct backup_run {
   std::int64_t ended_ms = 0; ///< by the node's clock
 };
 
+/// A run that has walked its whole source, and named some paths that it could not store.
+struct partial_run {
+  file_tree files;
+  std::uint64_t failed = 0;
+};
+
 /// What the faults have done, as far as it changes what the rules may expect.
 class trouble_history {
 public:
@@ -64,8 +70,11 @@ struct site {
   source_folder source;
   std::vector<archive> archives;
   std::map<std::int64_t, backup_run> runs; ///< by their numbers
-  std::int64_t named_run = 0;              ///< the newest that the status has called recoverable
+  std::map<std::int64_t, partial_run> partial_runs;
+  std::int64_t named_run = 0; ///< the newest that the status has called recoverable
 
+  /// Records those since the last call, which have read the present files.
+  void note_partial_runs();
   /// Downloads a collection, and returns the folder. Empty if `weir get` fails.
   std::filesystem::path download(const std::string& name, const std::string& owner = operator_name);
 };

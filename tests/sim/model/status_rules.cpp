@@ -58,12 +58,14 @@ bool status_rules::check_backup() {
   const auto number = number_in(newest["number"]);
   // The folder changes only after this check, so each run since the last one has read the present files.
   const auto& complete = backup["lastCompleteRun"];
-  if (const auto last = number_in(complete["number"]);
-      number != newest_run_ && last > (site_.runs.empty() ? 0 : site_.runs.rbegin()->first))
-    site_.runs[last] = {files, now(), number_in(complete["ended"])};
+  const auto last_complete = number_in(complete["number"]);
+  if (number != newest_run_ && last_complete > (site_.runs.empty() ? 0 : site_.runs.rbegin()->first))
+    site_.runs[last_complete] = {files, now(), number_in(complete["ended"])};
   const bool is_running = newest["state"].text == "unfinished";
   if (number != newest_run_)
     newest_run_seen_at_ = now();
+  if (number > std::max(newest_run_ + 1, last_complete) || newest["state"].text == "partial")
+    site_.note_partial_runs();
   if (number != newest_run_ && !is_running) {
     newest_run_ = number;
     if (newest["state"].text == "complete"

@@ -193,6 +193,8 @@ void user::recover() {
   auto& node = site_.node;
   site_.copies.audit();
   const auto sources = choose_sources();
+  if (site_.setup.has_backup())
+    site_.note_partial_runs();
   node.kill_node();
   node.lose_disk();
   fs::remove_all(site_.source.top());
@@ -228,19 +230,26 @@ void user::restore_backup() {
   const auto folder = site_.download(backup_name + "@whole");
   if (folder.empty())
     fail_run("the seed words bring everything back", "No whole run can be downloaded.");
-  std::vector<file_tree> allowed{site_.source.files()};
-  for (auto run = site_.runs.lower_bound(site_.named_run); run != site_.runs.end(); ++run)
-    allowed.push_back(run->second.files);
-  const auto restored =
-      std::ranges::find_if(allowed, [&](const file_tree& files) { return first_difference(folder, files).empty(); });
-  if (restored == allowed.end())
-    fail_run("the seed words bring everything back", "The status named run " + std::to_string(site_.named_run)
-                                                         + ". The restored folder equals no later run, and "
-                                                         + "differs from that one in "
-                                                         + first_difference(folder, allowed.at(1)) + ".");
+  const auto restored = site_.source.identify(folder);
+  const auto is_run = [&](const auto& run) { return run.first >= site_.named_run && run.second.files == restored; };
+  // A path that failed keeps its earlier version, and a renamed one its old name.
+  const auto is_partial_run = [&](const auto& row) {
+    const auto& [number, run] = row;
+    const auto extra =
+        std::ranges::count_if(restored, [&](const auto& file) { return !run.files.contains(file.first); });
+    const auto lacking = std::ranges::count_if(run.files, [&](const auto& file) {
+      return !restored.contains(file.first) || restored.at(file.first) != file.second;
+    });
+    return number >= site_.named_run && std::cmp_less_equal(std::max(extra, lacking), run.failed);
+  };
+  if (restored != site_.source.files() && std::ranges::none_of(site_.runs, is_run)
+      && std::ranges::none_of(site_.partial_runs, is_partial_run))
+    fail_run("the seed words bring everything back",
+             "The status named run " + std::to_string(site_.named_run) + ". The restored folder equals no later run.");
   fs::rename(folder, site_.source.top());
-  site_.source.adopt(*restored);
+  site_.source.adopt(restored);
   site_.runs.clear();
+  site_.partial_runs.clear();
   site_.named_run = 0;
 }
 
