@@ -11,6 +11,7 @@ weir_link_optimized_first(weir_sim weir_node)
 set(spawn_tree _ZN4weir10spawn_treeERN3caf12actor_systemENS_10tree_partsENS_12tree_optionsE)
 set_source_files_properties(world/node_process.cpp PROPERTIES COMPILE_DEFINITIONS WEIR_SPAWN_TREE="${spawn_tree}")
 target_link_options(weir_sim PRIVATE LINKER:--allow-multiple-definition,--wrap=${spawn_tree},--gc-sections)
+target_link_options(weir_sim PRIVATE "LINKER:--version-script=${PROJECT_SOURCE_DIR}/cmake/local_strings.map")
 
 _weir_sources(model_sources model world)
 list(FILTER model_sources EXCLUDE REGEX "/node_process\\.cpp$")
