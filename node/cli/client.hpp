@@ -78,6 +78,8 @@ public:
   /// Every item of a list, page by page; `use` returns false to stop.
   status each(const std::string& path, query q, const std::function<bool(const json::value&)>& use);
 
+  /// Whether a `local_api` answers.
+  bool is_local() const { return local_ != nullptr; }
   const std::string& base() const { return base_; }
 
 private:

@@ -17,10 +17,12 @@ std::size_t request_size_of(const tree_entry& file) {
 
 } // namespace
 
+bool file_batch::is_small(const tree_entry& file) {
+  return file.is_unixfs && file.size > 0 && file.size <= file_records::max_file_size;
+}
+
 bool file_batch::accepts(const tree_entry& file) const {
-  const auto size = file.size.value_or(0);
-  return failed_batches_ < max_failed_batches && !file.batch_name.empty() && file.is_unixfs && size > 0
-         && size <= file_records::max_file_size;
+  return failed_batches_ < max_failed_batches && !file.batch_name.empty() && is_small(file);
 }
 
 bool file_batch::has_room_for(const tree_entry& file) const {
@@ -62,7 +64,23 @@ status file_batch::stream(client& node, const receiver& receive) {
   return arrived.empty() ? received : receive(std::move(arrived));
 }
 
+void file_batch::hand_over(const receiver& receive) {
+  std::vector<tree_entry> group;
+  std::uint64_t size = 0;
+  for (auto& file : std::exchange(files_, {})) {
+    size += *group.emplace_back(std::move(file)).size;
+    if (group.size() < files_per_delivery && size < bytes_per_delivery)
+      continue;
+    size = 0;
+    if (!receive(std::exchange(group, {})))
+      return;
+  }
+  (void)receive(std::move(group));
+}
+
 void file_batch::fetch(client& node, const receiver& receive) {
+  if (node.is_local())
+    hand_over(receive);
   const auto total = files_.size();
   status received;
   // A response that breaks off is followed by a request for the rest, as long as that brings files.

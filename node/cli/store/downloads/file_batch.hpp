@@ -16,6 +16,7 @@ public:
   /// `dataset` is empty unless the files are those of a data set.
   explicit file_batch(const std::string& dataset) : route_{"/file-stream" + query_text({{"dataset", dataset}})} {}
 
+  static bool is_small(const tree_entry& file);
   /// False for all files after two batches in a row have brought nothing.
   bool accepts(const tree_entry& file) const;
   bool has_room_for(const tree_entry& file) const;
@@ -24,6 +25,8 @@ public:
   void fetch(client& node, const receiver& receive);
 
 private:
+  /// Passes the files on unread, in groups, because a local reader needs no requests.
+  void hand_over(const receiver& receive);
   /// Makes one request, and removes the files that arrive. Returns the receiver's error.
   status stream(client& node, const receiver& receive);
 

@@ -152,18 +152,18 @@ status tree_download::save(client& node, const tree_entry& file, const fs::path&
   return {};
 }
 
-bool tree_download::save_prefetched(client& node, const tree_entry& file, const fs::path& out) {
+bool tree_download::save_small_file(client& node, const tree_entry& file, const fs::path& out) {
   const auto read = [&](const byte_sink& write) { return reader_.read(node, file, write); };
-  if (!file.prefetched)
+  if (!file.prefetched && !(node.is_local() && file_batch::is_small(file)))
     return false;
-  room_.begin_file(node, out, file.prefetched->size());
+  room_.begin_file(node, out, *file.size);
   const bool is_written = writer_.try_write_new_file(file, out, std::cref(read));
-  room_.end_file(file.prefetched->size());
+  room_.end_file(*file.size);
   if (!is_written)
     return false;
   note_written(file, out);
   const std::lock_guard lock{mutex_};
-  bar_.update(bytes_ += file.prefetched->size());
+  bar_.update(bytes_ += *file.size);
   return true;
 }
 
@@ -251,7 +251,7 @@ void tree_download::prepare_folder(const fs::path& at, const tree_entry& folder)
 void tree_download::queue_files(crew& workers, std::vector<tree_entry> files, const fs::path& out) {
   workers.add([this, files = std::move(files), out](client& node) {
     for (const auto& file : files)
-      if (record(node, file, {}) && !save_prefetched(node, file, out / file.local_path))
+      if (record(node, file, {}) && !save_small_file(node, file, out / file.local_path))
         (void)record(node, file, save(node, file, out / file.local_path, false, {}));
   });
 }

@@ -61,7 +61,8 @@ private:
   status save(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named, byte_range range);
   /// Passes bytes on, and counts them for the progress bar.
   byte_sink with_progress(const byte_sink& sink);
-  bool save_prefetched(client& node, const tree_entry& file, const std::filesystem::path& out);
+  /// The fast way for a new file whose bytes need no request. After a failure, `save` reports the error.
+  bool save_small_file(client& node, const tree_entry& file, const std::filesystem::path& out);
   /// Queues files of the folder `out`, for one worker. Neighbours share a folder, whose lock would make others wait.
   void queue_files(crew& workers, std::vector<tree_entry> files, const std::filesystem::path& out);
   status remove_if_truncated(client& node, const tree_entry& file, const std::filesystem::path& out, bool is_named);

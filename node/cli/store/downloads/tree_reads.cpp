@@ -148,6 +148,7 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
       done += data.size();
       return checksum.add(data);
     }));
+  const bool is_checked = is_whole && (done > 0 || !node.is_local()); // a local reader verifies each block itself
   status sunk;
   const auto take = [&](bytes_view data) -> status {
     const bool has_excess = data.size() > wanted - done;
@@ -156,7 +157,7 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
     data = data.first(std::min<std::uint64_t>(data.size(), wanted - done));
     if (sunk = sink(data); !sunk)
       return fail(errc::cancelled);
-    if (is_whole)
+    if (is_checked)
       WEIR_CHECK(checksum.add(data));
     done += data.size();
     return has_excess ? status{fail(errc::cancelled)} : status{};
@@ -179,7 +180,7 @@ status entry_reader::read(client& node, const tree_entry& file, const byte_sink&
     unchecked.has_default_cid = false;
     return read(node, unchecked, again);
   };
-  return is_whole ? checksum.finish(std::cref(read_again)) : status{};
+  return is_checked ? checksum.finish(std::cref(read_again)) : status{};
 }
 
 result<std::string> entry_reader::link_target(client& node, const tree_entry& link) {
