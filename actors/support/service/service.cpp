@@ -202,11 +202,13 @@ struct service::frame {
     const auto wait = std::clamp(std::chrono::milliseconds{due->value - now.value}, {}, max_sleep);
     const unix_ms end{now.value + wait.count()};
     timer_due = end;
-    run_after(self, d.commits.timer, wait, [this, end] {
+    run_after(self, d.commits.timer, wait, [this, now, end] {
       if (timer_due != end) // an earlier timer has replaced this one
         return;
       timer_due.reset();
-      for (const auto& key : due_times.take_until(d.world.wall()))
+      // After the clock was set back, each item must work out its time again, or it would wait that much longer.
+      const auto reached = d.world.wall();
+      for (const auto& key : due_times.take_until(reached < now ? unix_ms{INT64_MAX} : reached))
         queue.mark(key);
       set_timer();
       work();

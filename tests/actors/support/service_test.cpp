@@ -137,6 +137,13 @@ TEST_F(service_frame, begins_a_pass_at_the_earliest_due_time) {
   EXPECT_EQ(logic->passes, (std::vector<std::string>{"soon", "epoch", "late"}));
 }
 
+TEST_F(service_frame, begins_the_scheduled_passes_when_the_clock_was_set_back) {
+  ASSERT_TRUE(request(schedule_items{}));
+  wall -= std::chrono::milliseconds{24h}.count();
+  elapse(5s);
+  EXPECT_EQ(logic->passes, (std::vector<std::string>{"soon", "late"}));
+}
+
 TEST(retry_schedule, doubles_with_jitter_until_a_limit) {
   retry_schedule retries{{.first = 1s, .max = 4s, .attempts = 5}, 1};
   for (const auto full : {1000ms, 2000ms, 4000ms, 4000ms}) {
