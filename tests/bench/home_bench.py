@@ -11,7 +11,7 @@ restore: `weir get` through the recovered node, which has no local copy. Content
 
 CPU time is that of the node and the commands, without the devnet and its providers. The folder is in TMPDIR, and needs five times
 --size. After a failure it is kept, and --resume goes on with the row that failed. RESTIC_BINARY names a restic to use.
---beside measures the rows first, recovery and restore of this program and of an older one, in turns and on the same files.
+--beside measures the rows first, unchanged, recovery and restore of this program and of an older one, in turns and on the same files.
 Exit status 1: a step failed, the node raised an alert, or a floor was missed.
 """
 import argparse
@@ -43,7 +43,7 @@ from support.warm.large_files import NAME  # noqa: E402
 
 Figures = dict[str, float]
 MAX_CPU_RATIO = {"first": 1.5, "unchanged": 0.6, "restore": 1.3}
-MAX_RATIO_BESIDE = {"first": ("to older", 0.8), "restore": ("ratio", 1.1)}  # the older program is 0.6
+MAX_RATIO_BESIDE = {"first": ("to older", 0.8), "unchanged": ("to older", 1), "restore": ("ratio", 1.1)}  # first: beside 0.6
 MAX_DU_SECONDS = 2
 DISK_PER_BYTE, DISK_PER_FILE = 5, 8192  # the source, the node's blocks and pieces, and two providers
 
@@ -130,7 +130,7 @@ class Run:
 
 
 ROWS = (Run.first, Run.unchanged, Run.changed, Run.du, Run.recovery, Run.restore)
-ROWS_OF_GIVEN_SOURCE = (Run.first, Run.recovery, Run.restore)
+ROWS_OF_GIVEN_SOURCE = (Run.first, Run.unchanged, Run.recovery, Run.restore)
 
 
 def fill_source(folder: pathlib.Path, amount: home_folder.Amount) -> Figures:
@@ -223,7 +223,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--size", type=int, default=10 << 10, metavar="MIB")
     parser.add_argument("--runs", type=int, default=1, help="several runs end with the medians, to which the floors then apply")
     parser.add_argument("--resume", type=pathlib.Path, metavar="FOLDER", help="that of a failed run, with the same --files and --size")
-    parser.add_argument("--source", type=existing_path, metavar="FOLDER", help="only the rows first, recovery and restore, of this folder")
+    parser.add_argument("--source", type=existing_path, metavar="FOLDER", help="only the rows first, unchanged, recovery and restore, of this folder")
     parser.add_argument("--beside", type=existing_path, metavar="PROGRAM", help="an older weir")
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
