@@ -50,7 +50,7 @@ record_store_actor guard_payments(caf::actor_system& system, const record_store_
                                   const std::shared_ptr<records::record_store>& records) {
   if (const auto paused = records->snapshot()->find<payment_pause>(payment_pause::key); paused && !*paused)
     return store;
-  spdlog::warn("payments are paused, so nothing is repaired or renewed until you run `weir resume`");
+  spdlog::warn("the node is paused, so nothing is copied, repaired or renewed until you run `weir resume`");
   return system.spawn(fenced_store, store, records, std::optional<revision>{});
 }
 

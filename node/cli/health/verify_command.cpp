@@ -310,7 +310,7 @@ private:
   const ignore_rules& excluded_;
   backup_excludes& left_out_;
   const bool accepts_left_out_;
-  const bool needs_vault_ = c_.node().get("/node").value_or({})["needsVault"].boolean();
+  const bool needs_vault_ = has_only_vaults(c_.node());
   std::map<std::string, found_file> local_; ///< those that no stored entry has matched yet
   bool is_local_folder_ = true, is_s3_ = false;
 

@@ -87,7 +87,7 @@ void show_deals(context& c, const json::value& content) {
 void show_status(context& c, const json::value& content) {
   c.line(content["cid"].text + "  " + content["name"].text);
   c.line("  verdict  " + verdict_text(content));
-  c.line("  state    " + state_text(content) + ", " + copies_text(content));
+  c.line("  state    " + state_text(content) + ", " + copies_text(has_only_vaults(c.node()), content));
   c.line(fill("  size     {size:size}, ", content) + (content["local"].boolean() ? "stored locally" : "offloaded"));
   if (!content["bucket"].text.empty())
     c.line("  bucket   " + content["bucket"].text);
@@ -257,7 +257,7 @@ result<int> list_own_contents(context& c, bool standalone) {
   return list_all(c, sources,
                   {{"CID", "{cid}"},
                    {"STATE", state_text},
-                   {"COPIES", copies_text},
+                   {"COPIES", std::bind_front(copies_text, has_only_vaults(c.node()))},
                    {"SIZE", "{size:size}"},
                    {"ADDED", "{created:minute}"},
                    {"NAME", name}},
@@ -308,7 +308,7 @@ int offload_contents(context& c, const std::string& id) {
   return for_each_content(c, id, [&](const json::value& content) -> status {
     if (c.given().has("dry-run") && content["state"].text != "active")
       return fail(errc::precondition, "A content can be offloaded only when all its deals are active.",
-                  copies_text(content));
+                  copies_text(has_only_vaults(c.node()), content));
     return remove_content_data(c, content, "/offload", "the local copy of ", "deals are still repaired and renewed");
   });
 }

@@ -1,5 +1,6 @@
 #include "node/cli/support/resume.hpp"
 
+#include "node/cli/support/shared.hpp"
 namespace weir::cli {
 
 namespace {
@@ -25,7 +26,7 @@ result<int> resume_node(context& c, const api_request& request) {
   const auto due = preview.value_or(json::value{});
   if (c.json())
     return c.print(due, {});
-  const bool needs_vault = c.node().get("/node").value_or({})["needsVault"].boolean();
+  const bool needs_vault = has_only_vaults(c.node());
   if (!is_dry_run)
     c.line(needs_vault ? "the node is resumed" : "payments are allowed");
   for (const auto& item : due["items"].items)

@@ -107,11 +107,15 @@ std::size_t deals_at_least(const json::value& content, std::string_view state) {
   return worst;
 }
 
-std::string copies_text(const json::value& content) {
+bool has_only_vaults(client& node) {
+  return node.get("/node").value_or({})["needsVault"].boolean();
+}
+
+std::string copies_text(bool is_in_vaults, const json::value& content) {
   if (content["copies"].u64() == 0)
     return "none required";
-  if (content["verdict"].text == "safe" && deals_at_least(content, "active") == 0)
-    return "enough copies"; // in a vault
+  if (is_in_vaults)
+    return content["verdict"].text == "safe" ? "safe in a vault" : "not safe in a vault";
   return std::to_string(deals_at_least(content, "active")) + " of " + content["copies"].string() + " active";
 }
 

@@ -30,8 +30,10 @@ result<std::string> owner_of_caller(client& node);
 /// called theirs. errc::not_found when there is none.
 result<std::vector<json::value>> buckets_called(client& node, const std::string& name);
 
+/// Whether the node has no network, and keeps its data in vaults.
+bool has_only_vaults(client& node);
 /// "4 of 6 active"; deals of a content against its promise.
-std::string copies_text(const json::value& content);
+std::string copies_text(bool is_in_vaults, const json::value& content);
 /// How many deals of a content have reached a state that counts as `state` or more.
 std::size_t deals_at_least(const json::value& content, std::string_view state);
 

@@ -31,8 +31,9 @@ def a_wait_fails_after_a_failed_run(folder: pathlib.Path) -> None:
         home.start()
         home.back_up(source)
         home.run("status", NAME, "--wait")
+        home.run("add", source / "a")  # it waits for more data
         listed = home.call("ls").stdout
-        check("0 of 2" not in listed, listed)
+        check("0 of 2" not in listed and "not safe in a vault" in listed, listed)
         shutil.rmtree(source)
         home.run("queue", "run", NAME)
         home.refuses("did not finish", "status", NAME, "--wait")
