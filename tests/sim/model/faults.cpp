@@ -314,7 +314,7 @@ void faults::lose_node() {
   const bool has_promise = site_.setup.has_backup()
                                ? site_.named_run != 0
                                : std::ranges::contains(site_.archives, true, &archive::was_called_safe);
-  if (!site_.setup.is_warm() || !has_promise || site_.troubles.is_blocked() || site_.troubles.has_vault_fault
+  if (!has_promise || site_.troubles.is_blocked() || site_.troubles.has_vault_fault
       || site_.copies.has_piece_without_provider())
     return;
   trace(trace_level::story, "FAULT: the machine is lost");

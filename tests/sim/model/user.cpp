@@ -178,6 +178,8 @@ command_line user::choose_sources() {
   command_line words;
   if (site_.setup.has_network)
     words = {"--chain", site_.network.rpc_url(), "--private-providers"};
+  if (!site_.setup.is_warm())
+    words.append_range(command_line{"--explorer", site_.network.control_url()});
   if (!site_.setup.has_vaults)
     return words;
   site_.disks.attach_all();
@@ -212,7 +214,7 @@ void user::recover() {
     restore_backup();
   std::erase_if(site_.archives, [](const archive& each) { return !each.was_called_safe; });
   for (const auto& each : site_.archives)
-    if (const auto folder = site_.download(each.name);
+    if (const auto folder = site_.download(each.name, each.owner);
         folder.empty() || !first_difference(folder, {{archive::file_name, each.file}}).empty())
       fail_run("the seed words bring everything back", each.name + " was called safe, and has not come back.");
   node.must_run({"resume"});
