@@ -4,6 +4,8 @@
 #include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/vaults/vault_records.hpp"
 
+#include <algorithm>
+
 namespace weir::health {
 
 namespace {
@@ -33,6 +35,7 @@ result<std::vector<condition>> find_vault_conditions(const records::reader& stat
   WEIR_TRY(const auto all, state.list<vaults::vault>());
   WEIR_TRY(const bool is_needed, needs_vault(state));
   WEIR_TRY(const bool is_serious, is_needed ? is_new_data_without_vault(state, now) : false);
+  const bool has_attached = std::ranges::any_of(all, [](const auto& row) { return row.value.is_attached; });
   for (const auto& row : all) {
     const auto& v = row.value;
     const bool is_read_only = v.is_read_only && !v.reads_versions;                  // that cannot be taken over
@@ -43,7 +46,7 @@ result<std::vector<condition>> find_vault_conditions(const records::reader& stat
     auto& made = found.emplace_back(
         condition::of(code, "node", v.name, {v.problem.code, "Vault " + v.name + ": " + v.problem.message}));
     made.id += ":" + v.name;
-    made.is_of_needed_vault = is_needed;
+    made.is_of_needed_vault = is_needed && (v.is_attached || !has_attached); // disks may take turns
     made.action = "weir vault ls";
     if (const auto at = made.remedy.find("VAULT"); at != std::string::npos)
       made.remedy.replace(at, std::string_view{"VAULT"}.size(), v.name);

@@ -1,12 +1,15 @@
 // The days that count for a backup, and how its condition stands to its causes.
 #include "actors/health/arrivals/arrival_log.hpp"
 #include "actors/health/conditions/condition_history.hpp"
+#include "actors/health/conditions/vault_conditions.hpp"
 #include "actors/health/outcome/active_days.hpp"
 #include "actors/health/outcome/backup_outcomes.hpp"
 
 #include "actors/collections/entries.hpp"
 #include "actors/model/contents/wrong_clock.hpp"
+#include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/queue/job_records.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "storage/records/sync_run_table.hpp"
 #include "tests/support/temp_dir.hpp"
 
@@ -127,6 +130,23 @@ TEST_F(backup_outcome, a_first_run_is_exempt_while_it_advances) {
     EXPECT_EQ(after_days(6), "");
   }
   EXPECT_EQ(after_days(1), "warning");
+}
+
+TEST_F(backup_outcome, a_disk_in_the_drawer_is_no_cause_of_a_wait_while_another_is_attached) {
+  const auto wait_with = [this](bool is_spare_attached) {
+    const problem away{errc::unreachable, "It is away."};
+    put(vaults::vault{.name = "main", .is_attached = false, .problem = away, .seen = noon_of(today)});
+    put(vaults::vault{.name = "spare", .is_attached = is_spare_attached, .seen = noon_of(today)});
+    auto all = *health::find_vault_conditions(*store->snapshot(), noon_of(today));
+    all.push_back(condition::of(data_waiting, "node", "disk", {errc::disk_full, "It waits."}));
+    health::name_known_causes(all);
+    return all.back().problem.message;
+  };
+  archive_settings settings;
+  settings.needs_vault = true;
+  put(settings);
+  EXPECT_EQ(wait_with(true), "It waits.");
+  EXPECT_EQ(wait_with(false), "It waits. The likely cause: Vault main: It is away.");
 }
 
 class stale_backup : public testing::Test {
