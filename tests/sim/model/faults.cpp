@@ -160,6 +160,8 @@ void faults::leave(const std::string& content) {
     set_provider_for(provider, {"approved", "refuse"}, never, {});
     return site_.network.set_provider(provider, json::object({{"terminate", "all"}}));
   }
+  sleep_exactly(std::chrono::minutes{1}); // an audit must see the releases that came before, while the copy exists
+  site_.copies.audit();
   site_.copies.begin_outage(provider);
   set_provider_for(provider, {"refuse", "unsealed"}, never, {});
   site_.network.set_provider(provider, json::object({{"slash-at", 1}}));
