@@ -5,6 +5,7 @@ import shutil
 
 from support.checks import same
 from support.harness import check, run_tests, write_tree
+from support.node.journal import shifted_clock
 from support.recovery.vaults import NAME, computer, other_disk, tree_of
 
 RUNS = 16  # more than the catalogs that a vault gets in an hour unasked
@@ -47,8 +48,8 @@ def a_run_is_safe_soon_after_the_clock_was_put_back(folder: pathlib.Path) -> Non
     write_tree(source, {"a": b"a"})
     with other_disk() as disk, computer(folder) as home:
         home.init("--vault", disk / "vault")
-        for error, name in (("10h", "ahead"), ("0s", "right")):  # too little to tell which clock was wrong
-            home.clock = {"WEIR_DEVNET_CLOCK_ERROR": error}
+        for error, name in ((10 * 3600, "ahead"), (0, "right")):  # too little to tell which clock was wrong
+            home.clock = shifted_clock(folder, error)
             home.start()
             write_tree(source, {name: name.encode()})
             home.run("sync", source, NAME)
