@@ -223,7 +223,7 @@ def parse_options() -> argparse.Namespace:
     parser.add_argument("--size", type=int, default=10 << 10, metavar="MIB")
     parser.add_argument("--runs", type=int, default=1, help="several runs end with the medians, to which the floors then apply")
     parser.add_argument("--resume", type=pathlib.Path, metavar="FOLDER", help="that of a failed run, with the same --files and --size")
-    parser.add_argument("--source", type=existing_path, metavar="FOLDER", help="only the rows first, unchanged, recovery and restore, of this folder")
+    parser.add_argument("--source", type=existing_path, metavar="FOLDER", help="use this folder, without the rows changed and du")
     parser.add_argument("--beside", type=existing_path, metavar="PROGRAM", help="an older weir")
     parser.add_argument("--json", action="store_true")
     options = parser.parse_args()
