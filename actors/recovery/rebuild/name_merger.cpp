@@ -1,6 +1,9 @@
 #include "actors/recovery/rebuild/name_merger.hpp"
 
+#include "actors/collections/sync_runs.hpp"
 #include "actors/model/contents/content_versions.hpp"
+
+#include <algorithm>
 
 namespace weir::recovery {
 
@@ -36,6 +39,10 @@ status name_merger::add_collection(const encrypted::listed_collection& listed) {
     return {};
   }
   merged_.collections.insert(id);
+  WEIR_TRY(auto runs, collections::runs_of(staged_.state(), id));
+  std::erase_if(runs, [](const sync_run& run) { return !run.has_totals; });
+  if (!runs.empty())
+    latest_runs_[id] = std::ranges::max(runs, {}, &sync_run::ended);
   WEIR_TRY(const auto known, collections::policy_of(staged_.state(), id));
   auto policy = listed.policy;
   policy.collection = id;
@@ -83,9 +90,13 @@ status name_merger::remove_names_of(const content_id& id) {
   return {};
 }
 
-status name_merger::add_name(const encrypted::listed_name& name) {
+status name_merger::add_name(encrypted::listed_name name) {
   if (!merged_.collections.contains(name.entry.collection)) // a later part has removed the collection
     return {};
+  // A run is read by its time, which a clock that was ahead may have given it. The sequence numbers keep the order.
+  if (const auto run = latest_runs_.find(name.entry.collection);
+      run != latest_runs_.end() && std::max(name.sequence, sequence_of_entry(name.entry)) > run->second.last_sequence)
+    name.entry.modified = std::max(name.entry.modified, unix_ms{run->second.ended.value + 1});
   return name.sequence == 0 ? add_entry(name.entry) : add_version(name);
 }
 

@@ -3,7 +3,9 @@
 // list outranks the records, except those from a later part of the catalog. The totals are left to `repair_collection`.
 #include "actors/recovery/rebuild/catalog_coverage.hpp"
 #include "actors/recovery/rebuild/staged_records.hpp"
+#include "storage/records/sync_run_table.hpp"
 
+#include <map>
 #include <set>
 
 namespace weir::recovery {
@@ -23,7 +25,7 @@ public:
   status add_collection(const encrypted::listed_collection& listed);
   /// Removes the entries and versions of a content, before the list adds those that it still had.
   status remove_names_of(const content_id& id);
-  status add_name(const encrypted::listed_name& name);
+  status add_name(encrypted::listed_name name);
 
 private:
   status claim_name(const collection& named, const std::optional<collection>& before);
@@ -39,6 +41,7 @@ private:
   const catalog_coverage& coverage_;
   const encrypted::name_list_header& list_;
   merged_names& merged_;
+  std::map<collection_id, sync_run> latest_runs_; ///< of the list's collections, by the time of their ends
 };
 
 } // namespace weir::recovery
