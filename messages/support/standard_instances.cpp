@@ -6,8 +6,10 @@
 #include <string_view>
 #include <vector>
 
+// NOLINTBEGIN(bugprone-std-namespace-modification): they add no declaration, and libstdc++ allows them
 template class std::basic_string<char>;
 template class std::basic_string_view<char>;
 template class std::span<const std::uint8_t>;
 template class std::vector<std::uint8_t>;
 template class std::vector<std::string>;
+// NOLINTEND(bugprone-std-namespace-modification)
