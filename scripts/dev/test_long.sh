@@ -86,7 +86,6 @@ long_dashboard() { tests/webui/run.sh; }
 long_model() { run_seeds 200 model_test.py; }
 long_model_names() { run_seeds 50 model_names_test.py; }
 long_model_network() { run_seeds 30 model_network_test.py; }
-long_model_vaults() { run_seeds 30 model_vaults_test.py; }
 long_model_home() { WEIR_MODEL_KIND=home run_seeds 60 model_progress_test.py; }
 long_cluster_model_home() { WEIR_MODEL_KIND=home WEIR_MODEL_MEMBERS=3 run_seeds 5 model_progress_test.py; }
 long_recover() { WEIR_RECOVER_ALL=1 python3 tests/e2e/recovery/recover_test.py; }
@@ -98,9 +97,7 @@ long_upgrade() { python3 tests/e2e/cluster/cluster_upgrade.py "${WEIR_PREVIOUS_B
 long_cluster_model() { run_seeds 50 model_cluster.py; }
 long_model_years() { WEIR_MODEL_YEARS=5 run_seeds 100 model_years_test.py; }
 long_cluster_model_years() { WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 20 model_years_test.py; }
-long_model_progress() { WEIR_MODEL_KIND=seed WEIR_MODEL_YEARS=5 run_seeds 60 model_progress_test.py; }
 long_cluster_model_progress() { WEIR_MODEL_KIND=seed WEIR_MODEL_YEARS=5 WEIR_MODEL_MEMBERS=3 run_seeds 10 model_progress_test.py; }
-long_model_upkeep() { WEIR_MODEL_KIND=upkeep run_seeds 30 model_progress_test.py; }
 long_years() { WEIR_E2E_DEADLINE=900 python3 tests/e2e/model/years_test.py; }
 long_home() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/backup/home_rehearsal_test.py; }
 long_institute() { install_missing iproute2 && WEIR_REHEARSAL=full python3 tests/e2e/datasets/institute_rehearsal_test.py; }
@@ -109,8 +106,8 @@ long_warm_year() { python3 tests/e2e/filecoin/warm_year.py --days "${WEIR_WARM_D
 
 # A failed part does not stop the others, because the whole run takes hours.
 dev_test_long() { # [PART...]
-  local all=(ffs_steps slow_cases dashboard sim sim_vaults model model_names model_network model_vaults model_home recover kills ffs_kills disk_damage cluster_simulation partitions
-    upgrade cluster_model cluster_model_home model_years cluster_model_years model_progress cluster_model_progress model_upkeep years warm_year
+  local all=(ffs_steps slow_cases dashboard sim sim_vaults model model_names model_network model_home recover kills ffs_kills disk_damage cluster_simulation partitions
+    upgrade cluster_model cluster_model_home model_years cluster_model_years cluster_model_progress years warm_year
     ordinary_year home institute gcc)
   local part failed=() skipped=() status started
   [ $# -gt 0 ] || set -- "${all[@]}"

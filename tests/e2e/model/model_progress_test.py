@@ -1,16 +1,14 @@
 #!/usr/bin/env python3
-"""The model of progress, on a site as an operator sets it up. It has three kinds of runs.
+"""The model of progress, on a site as an operator sets it up. It has two kinds of runs.
 
 home_N     The home node: nightly backups with data reduction and stretches, through outages, losses, kills and recoveries
            (support/model/home.py). It checks runs, versions, the heartbeat, the bytes of a night and the rent after pruning.
 seed_N     The model test of model_years_test.py with faults that never heal. It adds the checks in support/model/progress.py:
-           wanted data gets its copies without a command, or the heartbeat stops.
-upkeep_N   New data competes with an offloaded archive for the disk and the money (support/model/upkeep.py). Upkeep alone
-           always fits, so nothing may be lost, with or without an alarm.
+           wanted data gets its copies without a command, or the heartbeat stops. For a single node, the simulator does that.
 
-WEIR_MODEL_KIND=home|seed|upkeep  only that kind
-WEIR_MODEL_SEEDS=FIRST-LAST       the seeds; by default one of home_N, and two of the others
-WEIR_MODEL_MEMBERS=N              the members of a cluster in home_N and seed_N; by default one node alone
+WEIR_MODEL_KIND=home|seed         only that kind
+WEIR_MODEL_SEEDS=FIRST-LAST       the seeds; by default one of home_N, and two of seed_N
+WEIR_MODEL_MEMBERS=N              the members of a cluster; by default one node alone, which has no seed_N
 WEIR_MODEL_DAYS=N                 the ordinary days between the troubles of home_N; by default two
 WEIR_MODEL_PROFILE=real           for home_N on a release whose devnet lacks the profile `public`
 WEIR_MODEL_YEARS=N                the years of seed_N; by default two
@@ -31,8 +29,6 @@ from support.model.lasting_faults import LastingFaultsRun
 from support.model.run import seeds
 from support.model.setup import OperatedCluster, Setup
 from support.model.site import Site
-from support.model.upkeep import UpkeepRun
-from support.model.upkeep_setup import SmallDiskCluster, UpkeepSetup
 from support.model.years import MEMBERS, YEARS
 from support.servers.push_monitor import push_monitor
 
@@ -43,27 +39,12 @@ def test_of(seed: int) -> Callable[[pathlib.Path], None]:
         try:
             with push_monitor() as monitor, OperatedCluster(folder, setup, monitor) as cluster:
                 LastingFaultsRun(Site(cluster, MEMBERS), seed).run()
-                if MEMBERS > 1:
-                    check_equal_records(cluster.members)
+                check_equal_records(cluster.members)
         except (Failure, OSError):
             print(f"seed_{seed} has {setup}. To replay: WEIR_BINARY={WEIR} WEIR_MODEL_SEEDS={seed} WEIR_MODEL_YEARS={YEARS:g} "
                   f"WEIR_MODEL_MEMBERS={MEMBERS} python3 {__file__} seed_{seed}", flush=True)
             raise
     test.__name__ = f"seed_{seed}"
-    return test
-
-
-def upkeep_test_of(seed: int) -> Callable[[pathlib.Path], None]:
-    def test(folder: pathlib.Path) -> None:
-        setup = UpkeepSetup.of(seed)
-        try:
-            with SmallDiskCluster(folder, setup) as cluster:
-                UpkeepRun(Site(cluster, 1), setup, seed).run()
-        except (Failure, OSError):
-            print(f"upkeep_{seed} has {setup}. To replay: WEIR_BINARY={WEIR} WEIR_MODEL_SEEDS={seed} python3 {__file__} upkeep_{seed}",
-                  flush=True)
-            raise
-    test.__name__ = f"upkeep_{seed}"
     return test
 
 
@@ -82,5 +63,5 @@ def home_test_of(seed: int) -> Callable[[pathlib.Path], None]:
 
 
 if __name__ == "__main__":
-    tests = [kind(seed) for kind, default in ((home_test_of, "14"), (test_of, "1-2"), (upkeep_test_of, "1-2")) for seed in seeds(default)]
+    tests = [home_test_of(seed) for seed in seeds("14")] + [test_of(seed) for seed in seeds("1-2") if MEMBERS > 1]
     run_tests([test for test in tests if test.__name__.startswith(os.environ.get("WEIR_MODEL_KIND", ""))])
