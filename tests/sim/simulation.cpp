@@ -25,7 +25,6 @@ public:
       : site_{chosen, folder, seed, choices.split()}, dice_{choices.split()}, user_{site_, choices.split()},
         faults_{site_, user_, choices.split()}, rules_{site_, choices.split()} {
     pacer_.at_rest = [this] { site_.copies.audit(); };
-    pacer_.has_faults = [this] { return site_.troubles.open_faults > 0; };
     site_.copies.may_lapse = [this](const std::string& owner) { return may_lapse(owner); };
   }
 

@@ -4,6 +4,7 @@
 #include "tests/sim/model/deadlines.hpp"
 #include "tests/sim/system/files.hpp"
 #include "tests/sim/system/trace.hpp"
+#include "tests/sim/world/node_process.hpp"
 
 namespace weir::sim {
 
@@ -90,8 +91,10 @@ void faults::heal_until(duration time) {
     fault.heal();
     site_.troubles.note_fault();
     --site_.troubles.open_faults;
-    if (fault.blocks)
+    if (fault.blocks) {
       site_.troubles.end_block();
+      the_process().online_since = now();
+    }
   }
 }
 

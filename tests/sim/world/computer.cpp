@@ -112,6 +112,7 @@ std::vector<json::value> computer::list(const std::string& path) {
 void computer::start_node() {
   trace(trace_level::story, "the node starts");
   node_outcome_.reset();
+  the_process().online_since = now();
   const auto body = [this] {
     node_outcome_ = run_program({"node"});
     wake(&the_process());

@@ -1,5 +1,6 @@
 #include "tests/sim/world/node_process.hpp"
 
+#include "actors/support/chain_view.hpp"
 #include "actors/tree_setup.hpp"
 #include "node/cli/interrupt.hpp"
 #include "node/cli/seed_input.hpp"
@@ -54,6 +55,12 @@ tree observed_spawn_tree(caf::actor_system& system, tree_parts parts, tree_optio
 } // namespace weir::sim
 
 namespace weir {
+
+/// The real one takes five minutes without a head for an outage. Each skip would be one, so no provider was blamed.
+bool chain_view::was_offline_since(unix_ms time) const {
+  const std::chrono::milliseconds age{options_.wall().value - time.value};
+  return !is_receiving_heads() || age > sim::now() - sim::the_process().online_since;
+}
 
 void hold_signals() {}
 

@@ -1,6 +1,8 @@
 #pragma once
 // Replaces the parts of the program that belong to a real process: its signals, its log, its terminal, and its Cap'n
 // Proto listener.
+#include "tests/sim/system/threads.hpp"
+
 #include <memory>
 #include <string>
 
@@ -16,6 +18,8 @@ struct node_process {
   std::weak_ptr<const records::record_store> records; ///< the simulator only reads them
 
   /// As SIGTERM does.
+  duration online_since{0}; ///< the end of the last fault that may have cut the node off, or else its start
+
   void request_stop();
 };
 

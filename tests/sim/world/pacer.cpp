@@ -16,8 +16,6 @@ constexpr duration settling_time = std::chrono::minutes{15};
 constexpr duration short_timer_time = std::chrono::seconds{40};
 /// The node takes its endpoint for out of sync after five minutes without a head.
 constexpr duration max_head_age = std::chrono::minutes{3};
-/// After five minutes without a head, the node assumes that it has slept, and blames no provider for a failure.
-constexpr duration max_waking_skip = std::chrono::seconds{270};
 
 } // namespace
 
@@ -41,9 +39,7 @@ pacer::pacer(filecoin_network& network) : network_{network} {
 void pacer::advance() {
   wait_until_idle();
   const auto idle_time = now() - last_activity_;
-  const auto skip = idle_time > settling_time
-                        ? max_skip
-                        : std::clamp(skip_growth * idle_time, min_skip, has_faults() ? max_waking_skip : max_skip);
+  const auto skip = idle_time > settling_time ? max_skip : std::max(min_skip, skip_growth * idle_time);
   const auto skip_end = std::max(now() + min_skip, std::min(now() + skip, network_.next_due()));
   const auto next = next_wakeup();
   const bool is_busy = now() - last_request_ < short_timer_time || idle_time < short_timer_time;

@@ -15,8 +15,6 @@ public:
   void note_activity() { last_activity_ = now(); }
   /// Called before each skip, when the node has come to rest.
   std::function<void()> at_rest = [] {};
-  /// While this is true, the node must get the time to blame a provider.
-  std::function<bool()> has_faults = [] { return false; };
 
 private:
   void advance();
