@@ -120,6 +120,9 @@ private:
       return end_with(deal_state::slashed, {errc::not_found, "The piece is no longer in its data set."},
                       d_.warm.proven_at != no_epoch);
     }
+    // The set of an account in debt can end at once, so the copy confirms nothing meanwhile.
+    if (!listing.is_end_pending || d_.missing_since == no_epoch)
+      d_.missing_since = listing.is_end_pending ? seen_.now : no_epoch;
     if (listing.has_piece_of(d_) || d_.state == deal_state::active)
       WEIR_CHECK(apply_proofs(listing));
     else
@@ -150,12 +153,12 @@ private:
     d_.faulty_since = listing.unproven_since;
     if (is_leaving)
       note_leaving(true);
-    d_.warm.unpaid = is_unpaid_;
+    d_.warm.unpaid = is_unpaid_ || (d_.warm.unpaid && listing.is_end_pending); // an end also ends the debt
     const bool is_faulty = d_.faulty_since != no_epoch;
     if (is_faulty == (before_->faulty_since != no_epoch) && d_.warm.unpaid == before_->warm.unpaid)
       return {};
     const char* const defect = is_faulty ? "The last proof is missing." : "The rent is not paid.";
-    const bool is_healthy = !is_faulty && !is_unpaid_;
+    const bool is_healthy = !is_faulty && !d_.warm.unpaid;
     return say_health(event_kind::deal_checked, records::fact("healthy", is_healthy && !d_.check_problem.any()),
                       is_healthy ? "" : defect);
   }

@@ -25,6 +25,7 @@ struct landing {
 struct set_listing {
   std::uint64_t rail = 0;
   epoch end = no_epoch;
+  bool is_end_pending = false;         ///< the head shows an end, which a reorganization can still take back
   epoch activation = no_epoch;         ///< proving period 0 starts after it
   std::map<std::uint64_t, cid> pieces; ///< by id
   std::set<std::uint64_t> being_removed;

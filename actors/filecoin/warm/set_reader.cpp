@@ -249,6 +249,7 @@ private:
       co_return earlier.error();
     if (!earlier || earlier->set.end == no_epoch) {
       into->end = no_epoch;
+      into->is_end_pending = true;
       seen_.confirm_at = q_.now + std::clamp<epoch_delta>(q_.now - at, 1, notice_depth);
     }
     co_return nothing{};

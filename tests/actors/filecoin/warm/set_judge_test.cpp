@@ -2,6 +2,7 @@
 #include "actors/filecoin/warm/set_judge.hpp"
 
 #include "actors/model/checks/copy_health.hpp"
+#include "actors/model/grade/copy_grade.hpp"
 #include "tests/actors/filecoin/warm/warm_fixture.hpp"
 
 namespace weir::test {
@@ -133,6 +134,20 @@ TEST_F(warm_set_judge, a_piece_that_has_left_its_set_is_faulty_at_once_and_lost_
   EXPECT_EQ(judged(d).state, deal_state::active);
   listing.vanished.insert(d.uuid);
   EXPECT_EQ(judged(d).state, deal_state::slashed);
+}
+
+TEST_F(warm_set_judge, an_end_that_is_not_confirmed_yet_neither_cures_an_unpaid_copy_nor_lets_it_count) {
+  auto d = add_copy(1);
+  d.warm.unpaid = true;
+  save(d);
+  listing.pieces[0] = d.warm.piece;
+  listing.is_end_pending = true;
+  const auto pending = judged(d);
+  EXPECT_TRUE(pending.warm.unpaid && !pending.written_off);
+  EXPECT_TRUE(grade(pending).has(doubt::missing));
+  listing.is_end_pending = false;
+  const auto taken_back = judged(d);
+  EXPECT_FALSE(taken_back.warm.unpaid || grade(taken_back).has(doubt::missing));
 }
 
 TEST_F(warm_set_judge, a_notice_writes_the_copy_off_and_the_end_expires_it) {
