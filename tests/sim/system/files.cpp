@@ -145,6 +145,18 @@ int fstatat(int folder, const char* path, struct stat* about, int flags) noexcep
 int fstatat64(int folder, const char* path, struct stat64* about, int flags) noexcept {
   return simulated_stat(folder, path, about, flags);
 }
+// The C++ library may have been built for a C library before 2.33, where the functions above were these.
+// NOLINTBEGIN(bugprone-reserved-identifier)
+int __xstat(int /* version */, const char* path, struct stat* about) noexcept {
+  return stat(path, about);
+}
+int __lxstat(int /* version */, const char* path, struct stat* about) noexcept {
+  return lstat(path, about);
+}
+int __fxstat(int /* version */, int file, struct stat* about) noexcept {
+  return fstat(file, about);
+}
+// NOLINTEND(bugprone-reserved-identifier)
 int statvfs(const char* path, struct statvfs* about) noexcept {
   return simulated_statvfs(path, about);
 }
