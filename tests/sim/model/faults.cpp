@@ -125,6 +125,8 @@ void faults::set_provider_for(const std::string& provider, const std::vector<std
     troubled_providers_.erase(provider);
   });
   troubled_providers_.insert(provider);
+  if (length == never)
+    site_.troubles.lasting_provider = provider;
   site_.network.set_provider(provider, faulty);
 }
 

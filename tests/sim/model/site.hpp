@@ -45,6 +45,7 @@ public:
   duration unblocked_time(duration since) const;
 
   std::set<std::string> unpaid_owners; ///< whose funds or budget have ended at some time
+  std::string lasting_provider;        ///< whose fault never heals; there is at most one
   int open_faults = 0;                 ///< including those that never heal
   bool has_had_wrong_clock = false;
   bool has_vault_fault = false; ///< now; there is one at a time

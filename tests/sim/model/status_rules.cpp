@@ -39,6 +39,21 @@ bool status_rules::is_everything_readable() const {
                              [this](const auto& id) { return site_.copies.truth_of(id).is_readable; });
 }
 
+std::int64_t status_rules::spare_providers(const std::string& content) const {
+  const std::int64_t all =
+      site_.setup.is_warm() ? filecoin_network::warm_providers : filecoin_network::market_providers;
+  auto spare = all;
+  for (const auto& piece : site_.copies.pieces_of(content)) {
+    auto taken = site_.copies.holders_of(piece);
+    std::erase(taken, local_disk);
+    if (const auto& lasting = site_.troubles.lasting_provider;
+        !lasting.empty() && !std::ranges::contains(taken, lasting))
+      taken.push_back(lasting);
+    spare = std::min(spare, all - std::ssize(taken));
+  }
+  return spare;
+}
+
 void status_rules::check_conditions() {
   std::string alarms;
   for (const auto& condition : site_.node.get("conditions")["items"].items)
@@ -162,9 +177,9 @@ void status_rules::check_content(const json::value& content) {
   if (has_all_copies || (truth.is_packed && !truth.is_readable)
       || troubles.unblocked_time(first_seen) < deadline::first_copies)
     return;
-  // Providers, room and time exist, and so do funds unless the owner's have ended.
+  // Room and time exist, and so do funds unless the owner's have ended.
   const bool is_paid = troubles.open_faults == 0 || !troubles.unpaid_owners.contains(content["owner"].text);
-  if (has_settled() && is_paid)
+  if (has_settled() && is_paid && spare_providers(id) > 0)
     fail(progress_rule, "A content lacks copies, although nothing is in its way.");
   if (has_settled() && alarms_.empty())
     fail(progress_rule, "A content lacks copies, and nothing alarms.");

@@ -27,6 +27,8 @@ private:
   /// Whether the node has had all the time that the repair of the last fault may take.
   bool has_settled() const;
   bool is_everything_readable() const;
+  /// The providers that could take a further copy of each piece. One that has a damaged copy cannot.
+  std::int64_t spare_providers(const std::string& content) const;
 
   site& site_;
   dice dice_;

@@ -31,9 +31,10 @@ std::string text_of(const command_line& words) {
   return text;
 }
 
-void await_process(const std::function<bool()>& is_done, duration limit, const char* rule) {
-  for (const auto deadline = wakeup::exactly(now() + limit); !is_done();)
-    if (!wait_on(&the_process(), deadline))
+/// The clock skips no more than `step`, so that the program's own timeouts can expire before the limit.
+void await_process(const std::function<bool()>& is_done, duration limit, const char* rule, duration step = never) {
+  for (const auto deadline = now() + limit; !is_done();)
+    if (!wait_on(&the_process(), wakeup::exactly(now() + std::min(step, deadline - now()))) && now() >= deadline)
       fail_run(rule, "It has not ended in time.");
 }
 
@@ -118,7 +119,8 @@ void computer::start_node() {
     wake(&the_process());
   };
   node_ = start_thread(body, hardware);
-  await_process([this] { return the_process().is_ready || node_outcome_; }, max_start_time, "the node starts");
+  await_process([this] { return the_process().is_ready || node_outcome_; }, max_start_time, "the node starts",
+                std::chrono::minutes{1});
   if (node_outcome_)
     fail_run("the node starts", node_outcome_->errors);
   const auto address = default_api_address();

@@ -22,6 +22,7 @@ struct provider_copy {
 
 class filecoin_network {
 public:
+  static constexpr int warm_providers = 5;   ///< that are approved
   static constexpr int market_providers = 6; ///< the devnet's further ones speak only libp2p
 
   filecoin_network(const std::filesystem::path& folder, std::uint64_t seed);
