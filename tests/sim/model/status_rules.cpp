@@ -42,13 +42,16 @@ bool status_rules::is_everything_readable() const {
 std::int64_t status_rules::spare_providers(const std::string& content) const {
   const std::int64_t all =
       site_.setup.is_warm() ? filecoin_network::warm_providers : filecoin_network::market_providers;
+  const auto& copies = site_.copies;
+  std::set<std::string> barred{site_.troubles.lasting_provider};
+  for (const auto& id : copies.packed_contents()) // their checks go on failing, because the copies cannot be replaced
+    for (const auto& piece : copies.truth_of(id).is_readable ? std::vector<std::string>{} : copies.pieces_of(id))
+      barred.insert_range(copies.holders_of(piece));
   auto spare = all;
-  for (const auto& piece : site_.copies.pieces_of(content)) {
-    auto taken = site_.copies.holders_of(piece);
-    std::erase(taken, local_disk);
-    if (const auto& lasting = site_.troubles.lasting_provider;
-        !lasting.empty() && !std::ranges::contains(taken, lasting))
-      taken.push_back(lasting);
+  for (const auto& piece : copies.pieces_of(content)) {
+    auto taken = barred;
+    taken.insert_range(copies.holders_of(piece));
+    std::erase_if(taken, [](const std::string& holder) { return holder.empty() || holder == local_disk; });
     spare = std::min(spare, all - std::ssize(taken));
   }
   return spare;

@@ -84,9 +84,14 @@ bool true_copies::follow_journal() {
   return has_changes;
 }
 
-void true_copies::find_holders() {
-  for (auto& copy : network_.copies())
-    now_.holders[std::move(copy.piece)][copy.provider] = copy.is_ending;
+void true_copies::find_holders(layout& before) {
+  for (auto& copy : network_.copies()) {
+    if (!copy.has_ended)
+      now_.holders[std::move(copy.piece)][copy.provider] = copy.is_ending;
+    else if (const auto was = before.holders.find(copy.piece);
+             was != before.holders.end() && was->second.contains(copy.provider))
+      was->second[copy.provider] = true; // a set in debt can end without a notice
+  }
   if (disks_ != nullptr)
     for (const auto& name : vault_names)
       for (const auto& [piece, file] : disks_->piece_files(name))
@@ -104,7 +109,7 @@ void true_copies::audit() {
     return;
   audited_head_ = network_.head_time();
   layout before{std::exchange(now_.holders, {}), std::exchange(changed_places_, {})};
-  find_holders();
+  find_holders(before);
   // A repair and the release that it allows can fall between two audits.
   std::erase_if(destroyed_at_, [this](const auto& row) {
     const auto file = file_of(row.first.first, row.first.second);

@@ -63,7 +63,7 @@ private:
   using copy_filter = std::function<bool(const std::string& piece, const std::string& holder)>;
 
   bool follow_journal();
-  void find_holders();
+  void find_holders(layout& before);
   void check_content(const std::string& id, const layout& before, duration confirmed_since);
   std::filesystem::path file_of(const std::string& piece, const std::string& holder) const;
   /// Whether the holder would have returned the piece at some time from `since` on.

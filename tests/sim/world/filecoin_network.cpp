@@ -104,12 +104,11 @@ duration filecoin_network::next_due() const {
 std::vector<provider_copy> filecoin_network::copies() const {
   std::vector<provider_copy> all;
   for (const auto& [id, set] : devnet_->node->chain().state().evm->sets) {
-    if (set.end != 0 && std::cmp_less_equal(set.end, devnet_->node->chain().head()->height().value))
-      continue; // the contract still lists its pieces, but the provider has deleted them
+    const bool has_ended = set.end != 0 && std::cmp_less_equal(set.end, devnet_->node->chain().head()->height().value);
     const auto provider = devnet::contracts::provider_name(set.provider);
     for (const auto& [number, stored] : *set.pieces)
       if (const auto piece = to_piece_cid_v1(stored.piece); piece && !std::ranges::contains(set.removals, number))
-        all.push_back({piece->text(), provider, set.end != 0});
+        all.push_back({piece->text(), provider, set.end != 0, has_ended});
   }
   for (const auto& provider : devnet_->providers)
     for (const auto& deal : provider->active_deals())

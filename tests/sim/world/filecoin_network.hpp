@@ -18,6 +18,7 @@ struct provider_copy {
   std::string piece;      ///< the version 1 CID
   std::string provider;   ///< as the devnet's control API names it
   bool is_ending = false; ///< it will end without an action of the node: a market deal, or a set under notice
+  bool has_ended = false; ///< its set's end has passed; the contract still lists it, but the provider has deleted it
 };
 
 class filecoin_network {
