@@ -43,10 +43,8 @@ std::int64_t status_rules::spare_providers(const std::string& content) const {
   const std::int64_t all =
       site_.setup.is_warm() ? filecoin_network::warm_providers : filecoin_network::market_providers;
   const auto& copies = site_.copies;
-  std::set<std::string> barred{site_.troubles.lasting_provider};
-  for (const auto& id : copies.packed_contents()) // their checks go on failing, because the copies cannot be replaced
-    for (const auto& piece : copies.truth_of(id).is_readable ? std::vector<std::string>{} : copies.pieces_of(id))
-      barred.insert_range(copies.holders_of(piece));
+  auto barred = copies.holders_without_sound_copy(); // they fail every check, which excludes them
+  barred.insert(site_.troubles.lasting_provider);
   auto spare = all;
   for (const auto& piece : copies.pieces_of(content)) {
     auto taken = barred;

@@ -273,6 +273,15 @@ std::vector<std::string> true_copies::holders_of(const std::string& piece) const
   return holders;
 }
 
+std::set<std::string> true_copies::holders_without_sound_copy() const {
+  std::set<std::string> found, sound;
+  for (const auto& [piece, holders] : now_.holders)
+    for (const auto& [holder, is_ending] : holders)
+      (was_sound(piece, holder, now()) ? sound : found).insert(holder);
+  std::erase_if(found, [&sound](const std::string& holder) { return sound.contains(holder); });
+  return found;
+}
+
 std::vector<std::string> true_copies::packed_contents() const {
   std::vector<std::string> contents;
   contents.reserve(now_.places.size());

@@ -44,6 +44,7 @@ public:
   content_truth truth_of(const std::string& content) const;
   std::vector<std::string> pieces_of(const std::string& content) const;
   std::vector<std::string> holders_of(const std::string& piece) const;
+  std::set<std::string> holders_without_sound_copy() const;
   std::vector<std::string> packed_contents() const;
   /// Whether a fault has left a piece that a content needs without a provider that returns it.
   bool has_piece_without_provider() const;
