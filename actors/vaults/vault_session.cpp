@@ -104,8 +104,9 @@ result<attachment> vault_session::attach(const vault& record) {
   if (mark.id == record.id)
     return attachment{};
   forget();
+  WEIR_TRY(const auto again, store_->probe()); // a disk that was pulled after the first probe lists nothing either
   const bool is_same_place =
-      !record.is_folder() || (record.inode != 0 && record.inode == place_.inode && record.device == place_.volume);
+      !record.is_folder() || (record.inode != 0 && record.inode == again.inode && record.device == again.volume);
   if (is_same_place && mark.id.empty())
     return attachment{
         {errc::corrupt,

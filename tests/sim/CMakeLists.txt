@@ -29,5 +29,5 @@ endif()
 add_test(NAME sim_seeds COMMAND weir_sim 3 4 5 --days 60 --reasons)
 add_test(NAME sim_replay COMMAND weir_sim 7 --days 20 --twice)
 add_test(NAME sim_replay_offloads COMMAND weir_sim 1037 --days 50 --twice) # these go by the times of files
-add_test(NAME sim_vaults COMMAND weir_sim 5 7 4093 --vaults --days 40)
+add_test(NAME sim_vaults COMMAND weir_sim 5 7 4093 6031 --vaults --days 40)
 set_tests_properties(sim_seeds sim_replay sim_replay_offloads sim_vaults PROPERTIES LABELS full TIMEOUT 1500 COST 1000)
