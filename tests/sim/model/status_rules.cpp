@@ -138,7 +138,7 @@ void status_rules::check_contents() {
   const auto before = revision();
   const auto contents = site_.node.list("contents?");
   if (before == revision())
-    check_totals(contents);
+    check_totals(contents, before);
   site_.copies.audit();
   for (const auto& content : contents)
     check_content(content);
@@ -189,8 +189,10 @@ void status_rules::check_content(const json::value& content) {
     fail(progress_rule, "No provider returns a content, and nothing alarms.");
 }
 
-void status_rules::check_totals(const std::vector<json::value>& contents) {
+void status_rules::check_totals(const std::vector<json::value>& contents, const std::string& listed_at) {
   const auto summary = site_.node.get("summary");
+  if (summary["revision"].text != listed_at)
+    return;
   const auto check_sum = [&](const json::value& sum, const std::string& verdict) {
     std::int64_t count = 0, bytes = 0;
     for (const auto& content : contents)

@@ -21,7 +21,7 @@ private:
   bool check_backup();
   void check_progress_of_runs(std::int64_t safe_run);
   void check_content(const json::value& content);
-  void check_totals(const std::vector<json::value>& contents);
+  void check_totals(const std::vector<json::value>& contents, const std::string& listed_at);
   void check_archive(const archive& stored);
   void check_run(const backup_run& run);
   /// Whether the node has had all the time that the repair of the last fault may take.
