@@ -402,7 +402,7 @@ struct deal {
   /// The sum of `provider::failures` over the providers of the piece's deals when that check began. It orders the check
   /// and a failure, which epochs cannot do.
   std::uint64_t failures_before_check = 0;
-  epoch missing_since = no_epoch; ///< an active market deal has left the chain, which is not final yet
+  epoch missing_since = no_epoch; ///< the deal or its data set has left the chain, which is not final yet
 
   bool is_warm() const { return kind == deal_kind::warm; }
   /// The bytes that the provider of a market deal downloads from this node.
