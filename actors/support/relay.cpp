@@ -2,7 +2,6 @@
 
 #include "messages/actors/caf.hpp"
 
-#include <caf/mailbox_element.hpp>
 #include <caf/make_actor.hpp>
 
 namespace weir {
@@ -25,6 +24,8 @@ void relay::enqueue(caf::mailbox_element_ptr what, caf::execution_unit* host) {
   bool closed = false;
   {
     std::lock_guard lock{mutex_};
+    if (is_holding_ && held_.size() < max_held)
+      return held_.push_back(std::move(what));
     target = target_;
     closed = closed_;
   }
@@ -38,6 +39,14 @@ void relay::point_to(caf::strong_actor_ptr target) {
   std::lock_guard lock{mutex_};
   if (!closed_)
     target_ = std::move(target);
+  is_holding_ = false;
+  for (auto& what : std::exchange(held_, {})) // under the lock, so that no later message overtakes them
+    target_ ? target_->enqueue(std::move(what), nullptr) : refuse(*what, leader_only_, closed_, nullptr);
+}
+
+void relay::hold() {
+  std::lock_guard lock{mutex_};
+  is_holding_ = true;
 }
 
 void relay::close() {

@@ -93,6 +93,9 @@ struct supervisor_state {
     if (fence == 0)
       return;
     hooks.before_start(fence);
+    for (const auto& c : children)
+      if (c.spec.leader_only && c.spec.start)
+        relay_of(c.relay_handle).hold();
     for (std::size_t i = 0; i < children.size(); ++i)
       if (children[i].spec.leader_only)
         start(i);
@@ -193,9 +196,12 @@ spawn_supervisor(caf::actor_system& system, std::size_t children,
   // Here and not in the supervisor's first turn: whoever gets the handles can use them at once.
   std::vector<caf::strong_actor_ptr> running(children);
   for (std::size_t i = 0; i < children; ++i)
-    if (list[i].leader_only) {
+    if (list[i].leader_only)
       relay_of(made.relays[i]).mark_leader_only();
-    } else if (list[i].start) {
+    else if (list[i].start)
+      relay_of(made.relays[i]).hold();
+  for (std::size_t i = 0; i < children; ++i)
+    if (!list[i].leader_only && list[i].start) {
       running[i] = list[i].start();
       relay_of(made.relays[i]).point_to(running[i]);
     }

@@ -52,6 +52,31 @@ TEST_F(supervision, a_child_that_died_is_started_anew_under_the_same_handle) {
   EXPECT_EQ(ask<int>(child, atom::get_v).error().code, errc::shutting_down);
 }
 
+TEST_F(supervision, a_child_gets_its_answer_from_one_that_starts_after_it) {
+  for (const bool leader_only : {false, true}) {
+    std::optional<bool> was_answered;
+    const auto specs = [&](const std::vector<caf::strong_actor_ptr>& relays) -> std::vector<child_spec> {
+      const auto start_early = [&, later = caf::actor_cast<echo_actor>(relays[1])] {
+        const auto child = sys.spawn([&, later](caf::event_based_actor* me) -> caf::behavior {
+          me->request(later, std::chrono::seconds{5}, atom::get_v)
+              .then([&](int) { was_answered = true; }, [&](const caf::error&) { was_answered = false; });
+          return {[](atom::get) {}};
+        });
+        scheduler.prioritize(child); // as on another thread
+        run_once();
+        return caf::actor_cast<caf::strong_actor_ptr>(child);
+      };
+      return {{"early", start_early, leader_only}, {"late", [this] { return spawn_child("late"); }, leader_only}};
+    };
+    const auto t = spawn_supervisor(sys, 2, specs, {}, {.before_start = [](std::uint64_t) {}, .changed = [](bool) {}});
+    if (leader_only)
+      caf::anon_send(t.listener, cluster::leadership{.fence = revision{1}});
+    run();
+    EXPECT_EQ(was_answered, true) << leader_only;
+    stop(t.supervisor);
+  }
+}
+
 TEST_F(supervision, children_end_in_the_reverse_order) {
   auto t = tree({"a", "b", "c"});
   run();
