@@ -109,7 +109,12 @@ private:
       return;
     const auto& d = found->value;
     sets_[d.warm.set].deals.insert(d.uuid);
-    is_good(d.state) && e.kind != event_kind::deal_activated ? mark_at(d.warm.set, epoch{0}) : list_again(d.warm.set);
+    if (!is_good(d.state) || e.kind == event_kind::deal_activated)
+      list_again(d.warm.set);
+    else if (e.kind == event_kind::deal_intended) // the chain has nothing of it yet, so a large upload shares one pass
+      mark_at(d.warm.set, current_epoch() + 1);
+    else
+      mark_at(d.warm.set, epoch{0});
   }
 
   void on_notification(const notification& change) override {

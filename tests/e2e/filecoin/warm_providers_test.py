@@ -81,7 +81,7 @@ def a_large_upload_reads_the_chain_for_each_batch(folder: pathlib.Path) -> None:
         for number in range(pieces):
             site.close_bucket(site.add(f"part{number}"))
         eventually(lambda: len(site.net.pieces()) == 2 * (pieces + 1) or run.advance(1), "the additions")
-        check(chain.getters.total() <= 5 * pieces, f"{chain.getters.total()} calls: {chain.getters}")
+        check(chain.getters.total() <= 4 * pieces, f"{chain.getters.total()} calls: {chain.getters}")
         site.api.get("/api/v1/doctor")
         check(not chain.methods["Filecoin.StateMinerInfo"], f"the market was surveyed: {chain.methods}")
         weir(site.api, "estimate", "--storage", "market", __file__)
