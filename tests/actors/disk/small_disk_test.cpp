@@ -2,6 +2,7 @@
 #include "actors/model/budgets/user_budgets.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
+#include "actors/store/holdings/room_requests.hpp"
 #include "tests/actors/support/service_requests.hpp"
 
 namespace weir::test {
@@ -231,6 +232,27 @@ TEST_F(small_disk, a_bucket_closes_early_but_not_below_the_providers_minimum) {
   EXPECT_TRUE(is_disk_wait(disk().check_upload(mib / 2).error()));
   live(1);
   EXPECT_EQ(events(event_kind::bucket_ready).size(), 2U);
+}
+
+TEST_F(small_disk, a_wait_for_room_outlasts_a_pause_of_the_machine) {
+  constexpr std::uint64_t mib = 1 << 20;
+  add_providers(3);
+  start();
+  capacity = 16 * mib;
+  const auto packing = disk().reserve(disk_use::packing, 15 * mib); // its room will come back
+  ASSERT_TRUE(packing);
+  ASSERT_TRUE(is_disk_wait(disk().check_upload(2 * mib).error()));
+  std::optional<result<bool>> has_waited;
+  sys.spawn([&](caf::event_based_actor* sender) {
+    domain_tree.directory->ask(sender, await_upload_room::service, {}, await_upload_room{2 * mib})
+        .then([&has_waited](result<bool> answer) { has_waited = std::move(answer); });
+  });
+  run();
+  ASSERT_FALSE(has_waited);
+  wall += 3'600'000;
+  advance(std::chrono::hours{1});
+  ASSERT_TRUE(has_waited);
+  EXPECT_TRUE(has_waited->value_or(false));
 }
 
 } // namespace

@@ -11,6 +11,7 @@
 #include "storage/hash/digest.hpp"
 #include "storage/pieces/piece_cid.hpp"
 #include "storage/records/groups/content_groups.hpp"
+#include "storage/records/sync_run_table.hpp"
 #include "tests/support/temp_dir.hpp"
 
 #include <gtest/gtest.h>
@@ -179,6 +180,15 @@ TEST_F(list_adoption, a_version_whose_successor_is_in_no_piece_becomes_current) 
   store_list(5, {{"first", "a", 10, 20}, {"second", "a", 20, 30}});
   EXPECT_EQ(recover(), std::set<std::string>{"second"});
   EXPECT_EQ(collections::totals_of(*store->snapshot(), files)->versions, 1U);
+}
+
+TEST_F(list_adoption, a_listed_file_is_dated_after_a_run_whose_clock_was_ahead) {
+  const unix_ms ahead{1000};
+  const sync_run run{.collection = files, .number = 1, .ended = ahead, .has_totals = true, .last_sequence = 10};
+  store_part(0, 7, records::transaction_builder{}.add(collection{files, owner_id{"local"}, "files"}).add(run));
+  store_list(9, {{"later", "a", 20}});
+  EXPECT_EQ(recover(), std::set<std::string>{"later"});
+  EXPECT_GT(store->snapshot()->get<collection_entry>({files, "a"})->value.modified, ahead);
 }
 
 TEST_F(list_adoption, a_long_list_takes_several_transactions) {
