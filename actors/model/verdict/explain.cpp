@@ -355,6 +355,21 @@ epoch kept_until(const explanation& e) {
   return first;
 }
 
+void explain_failing_copies(explanation& e) {
+  const auto fails = [](const deal& d) { return is_good(d.state) && d.check_problem.any(); };
+  const auto has_failure = [&](const piece_explanation& p) { return std::ranges::any_of(p.deals, fails); };
+  const auto has_no_source = [&](const piece_explanation& p) {
+    return !p.piece.local && has_failure(p)
+           && std::ranges::all_of(p.deals, [&](const deal& d) { return !is_good(d.state) || fails(d); });
+  };
+  if (std::ranges::none_of(e.pieces, has_failure))
+    return;
+  if (!e.content.local && std::ranges::any_of(e.pieces, has_no_source))
+    e.sentences.insert(e.sentences.begin(), "No provider returned the data at its last check, and it is offloaded.");
+  e.next = "The copies that fail are checked again. One that keeps failing is replaced if another can be read.";
+  e.next_at = no_epoch;
+}
+
 } // namespace
 
 result<explanation> explain(const records::reader& state, const content_id& id, epoch now, bool core,
@@ -401,6 +416,7 @@ result<explanation> explain(const records::reader& state, const content_id& id, 
       e.next = "The proofs are monitored. The copies stay as long as their rent is paid.";
       e.next_at = no_epoch;
     }
+    explain_failing_copies(e);
   }
   if (places.old && e.content.state <= content_state::degraded)
     WEIR_CHECK(explain_old_place(state, e, *places.old, now));
