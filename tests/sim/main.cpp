@@ -23,7 +23,7 @@ namespace weir::sim {
 
 namespace {
 
-constexpr const char* usage = R"(usage: weir_sim SEED|FIRST-LAST... [OPTION...]
+constexpr const char* usage = R"(usage: ./dev sim SEED|FIRST-LAST... [OPTION...]
   --days N     the days that the node runs for each seed (default: 182)
   --show WHAT  print the story, the events or the traffic as they happen
   --vaults     simulate a home with two vaults, without a network for two seeds in three
@@ -86,6 +86,7 @@ std::optional<batch_options> read_options(std::span<char*> words) {
                                          : trace_level::traffic;
       ++i;
     } else if (!read_seeds(word, options.seeds)) {
+      std::fprintf(stderr, "weir_sim: not a seed, a range, or an option with a valid value: %s\n", words[i]);
       return std::nullopt;
     }
   }
@@ -176,14 +177,17 @@ int run_batch(const batch_options& options) {
     if (report.permits[i] == 0 && options.needs_reasons)
       unreached.append(" ").append(reason_names[i]);
   }
+  const bool has_passed = failed.empty() && unreached.empty();
   if (failed.empty())
     print_speed(options);
   std::printf("The gate's permits:%s\n", counts.c_str());
   if (!unreached.empty())
     std::printf("FAILED: no seed reached these reasons of the gate:%s\n", unreached.c_str());
-  std::printf("%zu seeds, failed:%s, digest %016llx\n", options.seeds.size(), failed.empty() ? " none" : failed.c_str(),
+  if (failed.empty())
+    failed = unreached.empty() ? " none" : " the reasons";
+  std::printf("%zu seeds, failed:%s, digest %016llx\n", options.seeds.size(), failed.c_str(),
               static_cast<unsigned long long>(digest));
-  return failed.empty() && unreached.empty() ? 0 : 1;
+  return has_passed ? 0 : 1;
 }
 
 } // namespace
@@ -192,6 +196,8 @@ int run_batch(const batch_options& options) {
 
 int main(int count, char** words) { // NOLINT(bugprone-exception-escape): an exception should end a test
   std::setvbuf(stdout, nullptr, _IOLBF, 0);
+  if (count == 2 && std::string_view{words[1]} == "--help")
+    return std::fputs(weir::sim::usage, stdout) < 0 ? 1 : 0;
   const auto options = weir::sim::read_options({words + 1, words + count});
   if (!options) {
     std::fputs(weir::sim::usage, stderr);

@@ -30,7 +30,7 @@ std::string plan::text() const {
             : has_network ? " with vaults"
                           : " with only vaults")
          + (do_disks_take_turns ? " that take turns" : "") + (has_small_disk ? ", small disk, " : ", large disk, ")
-         + (fault_interval == 0 ? "no faults" : "a fault in " + std::to_string(fault_interval) + " days");
+         + (fault_interval == 0 ? "no faults" : "a fault about every " + std::to_string(fault_interval) + " days");
 }
 
 } // namespace weir::sim
