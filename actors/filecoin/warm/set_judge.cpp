@@ -20,12 +20,6 @@ namespace {
 /// A provider that ends a set whose rent is paid gets no copies for this long.
 constexpr epoch_delta avoid_after_notice = 30 * epochs_per_day;
 
-/// The provider fixes the pieces of a period during the one before at the earliest. So without a closer look, the
-/// second period after a piece has landed is the first that is known to cover it.
-epoch surely_covered_from(const set_observation& seen) {
-  return seen.now + (2 * seen.period - seen.window);
-}
-
 void note_landing(deal& d, const landing& at, const set_observation& seen) {
   d.warm.data_set = at.data_set;
   d.warm.piece_id = at.piece_id;
@@ -230,6 +224,10 @@ result<std::optional<deal>> deal_for_stranger(const records::reader& state, cons
 }
 
 } // namespace
+
+epoch surely_covered_from(const set_observation& seen) {
+  return seen.now + (2 * seen.period - seen.window);
+}
 
 bool set_listing::has_piece_of(const deal& d) const {
   const auto found = pieces.find(d.warm.piece_id);

@@ -79,4 +79,8 @@ result<transaction_builder> record_found_set(const records::reader& state, const
 /// Closes a set that has no deal that counts or may still count, and no unknown piece. It reads every deal.
 result<transaction_builder> close_if_unused(const records::reader& state, const std::string& set_id, epoch now);
 
+/// The provider fixes the pieces of a period during the one before at the earliest. So without a closer look, the
+/// second period after a piece has landed is the first that is known to cover it.
+epoch surely_covered_from(const set_observation& seen);
+
 } // namespace weir::warm

@@ -1,5 +1,6 @@
 // The service that follows the data sets. Its items are the sets, and the discovery of sets without a record.
 #include "actors/filecoin/warm/adopted_copies.hpp"
+#include "actors/filecoin/warm/retention.hpp"
 #include "actors/filecoin/warm/set_reader.hpp"
 #include "actors/filecoin/warm/warm_service_base.hpp"
 #include "actors/model/deals/outages.hpp"
@@ -8,6 +9,7 @@
 #include "actors/model/warm/removal_batch.hpp"
 #include "actors/model/warm/requests.hpp"
 #include "actors/support/chain_view.hpp"
+#include "actors/support/held_releases.hpp"
 #include "messages/support/log.hpp"
 #include "messages/types/warm_errors.hpp"
 #include "storage/ethereum/warm_permissions.hpp"
@@ -51,8 +53,8 @@ private:
 
   static std::vector<event_kind> watched_events() {
     using enum event_kind;
-    return {deal_intended, deal_proposed,    deal_published,       deal_activated,   deal_failed,  deal_rejected,
-            deal_expired,  payments_resumed, warm_account_changed, provider_changed, provider_lost};
+    return {deal_intended, deal_proposed,    deal_published,       deal_activated,   deal_failed,   deal_rejected,
+            deal_expired,  payments_resumed, warm_account_changed, provider_changed, provider_lost, deal_checked};
   }
 
   status start(const records::reader& state) override {
@@ -78,6 +80,8 @@ private:
   void on_event(const event& e) override {
     if (e.kind == event_kind::provider_changed || e.kind == event_kind::provider_lost)
       return on_provider_event(e);
+    if (e.kind == event_kind::deal_checked)
+      return on_check(e);
     if (e.kind == event_kind::warm_account_changed) {
       const auto account = newest()->get<account_record>(account_record::key);
       const bool is_in_debt = account && account->value.is_in_debt(account->value.read_at);
@@ -101,6 +105,18 @@ private:
     for (const auto& [id, known] : sets_) // the pass of a set reports a failed read
       if (const auto set = state->find<set_record>(id); !set || (*set && (*set)->value.provider == holder->value.id))
         list_again(id);
+  }
+
+  /// A copy of the piece that waits for its removal may be needed again. The next listing would find that too.
+  void on_check(const event& e) {
+    if (sets_.empty() || fact_of(e, "healthy") != "false")
+      return;
+    const auto deals = deals_of_piece(*newest(), cid_of(fact_of(e, "piece")));
+    if (!deals)
+      return;
+    for (const auto& d : *deals)
+      if (d.warm.rented && !is_good(d.state))
+        list_again(d.warm.set);
   }
 
   void on_deal_event(const event& e) {
@@ -216,6 +232,7 @@ private:
     note_overdue(seen, query.deals);
     WEIR_AWAIT_CHECK(date_adopted_copies(*this, query, seen));
     WEIR_AWAIT_CHECK(commit_copies(&seen));
+    WEIR_AWAIT_CHECK(reinstate_copies(&seen, &query.deals));
     WEIR_AWAIT(auto deals, deals_of_set(id));
     WEIR_AWAIT(const auto unknown, adopt_pieces(&seen, &deals));
     const auto build = [&seen, unknown](const records::reader& state) { return judge_set(state, seen, unknown); };
@@ -264,6 +281,24 @@ private:
     }
     const auto prove = [seen](const records::reader& state) { return record_proof(state, *seen); };
     WEIR_AWAIT_CHECK(commit(prove));
+    co_return nothing{};
+  }
+
+  task<nothing> reinstate_copies(const set_observation* seen, const std::vector<deal>* deals) {
+    for (const auto& d : *deals) {
+      if (!seen->listing || is_good(d.state) || !d.warm.rented
+          || seen->listing->being_removed.contains(d.warm.piece_id))
+        continue;
+      WEIR_CO_TRY(const auto change, reinstate_copy(env(), *newest(), d.uuid, surely_covered_from(*seen)));
+      if (change.empty())
+        continue;
+      const auto build = [&](const records::reader& state) {
+        return reinstate_copy(env(), state, d.uuid, surely_covered_from(*seen));
+      };
+      WEIR_AWAIT_CHECK(commit(build));
+      if (env().held)
+        env().held->set({"warm-copy", d.uuid.value, {}});
+    }
     co_return nothing{};
   }
 

@@ -31,6 +31,11 @@ bool is_reachable(deal_state from, deal_state to) {
   return std::ranges::find(reached, to) != reached.end();
 }
 
+/// The node has ended a warm copy, and needs it again before its removal.
+bool is_reinstated(const deal& before, const deal& after) {
+  return before.state == deal_state::expired && before.warm.rented && after.state == deal_state::activated;
+}
+
 template <class State>
 finding illegal_move(const std::string& subject, const char* kind, State from, State to) {
   return invariant_violation{"legal-state", subject,
@@ -127,7 +132,7 @@ private:
     if (!m.value)
       return is_good(before->state) ? last_copy(name, "The record of a running deal cannot be deleted.") : finding{};
     WEIR_TRY(const auto after, records::decode<deal>(*m.value));
-    if (after.state == before->state)
+    if (after.state == before->state || is_reinstated(*before, after))
       return finding{};
     if (!(after.is_warm() ? is_reachable(before->state, after.state) : allowed(before->state, after.state)))
       return illegal_move(name, "deal", before->state, after.state);

@@ -126,6 +126,40 @@ def wrong_bytes_are_named_as_the_reason(folder: pathlib.Path) -> None:
         check(f"{copy['provider']} (returned wrong bytes)" in status, status)
 
 
+def a_surplus_copy_counts_again_if_the_other_fails_before_its_removal(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        run = Stored(cluster)
+        api, site = run.node.api, run.site
+        other = site.add("other")  # so that no set ends
+        run.until(lambda: site.content(other)["verdict"] == "safe", "the other copies")
+        holders = {copy["uuid"]: site.holder(copy) for copy in site.copies(run.added)}
+        weir(api, "offload", run.added["id"])
+        eventually(lambda: len(list((run.node.folder / "pieces").glob("*.piece"))) == 1, "the piece's file to go")
+        for name in holders.values():  # the offload's checks still confirm the copy that stays
+            site.net.set(name, serve="off")
+        weir(api, "api", "contents.change", run.added["id"], "--copies", 1)
+        kept, = eventually(lambda: len(found := site.copies(run.added)) == 1 and found, "the end of the surplus deal")
+        surplus, = set(holders) - {kept["uuid"]}
+        weir(api, "get", run.added["id"], "-o", folder / "unread", expect=1)
+        eventually(lambda: api.get(f"/api/v1/deals/{surplus}")["state"] == "activated", "the surplus copy to count again")
+
+        site.net.set(holders[surplus], serve="on")
+        check(site.read_from_provider(run.added) == data_of("kept"), "the read from the surplus copy")
+        run.until(lambda: [copy["uuid"] for copy in site.copies(run.added)] == [surplus], "the end of the copy that fails")
+        eventually(lambda: run.content()["verdict"] == "safe", "safe data")
+        check(site.read_from_provider(run.added) == data_of("kept"), "the read from the last copy")
+
+
+def an_explanation_says_that_no_copy_can_be_read(folder: pathlib.Path) -> None:
+    with real_network(folder) as cluster:
+        run = Stored(cluster)
+        weir(run.node.api, "offload", run.added["id"])
+        for copy in run.site.copies(run.added):
+            run.site.net.set(run.site.holder(copy), serve="off")
+        run.until(lambda: "No provider returned the data" in weir(run.node.api, "explain", run.added["id"], json_lines=False), "the checks")
+        check("checked again" in weir(run.node.api, "explain", run.added["id"], json_lines=False), "the next step")
+
+
 def check_without(run: Stored, getter: str, words: str) -> None:
     run.chain.broken = getter
     run.restart(off_for=3 * DAY)
@@ -162,4 +196,5 @@ def the_table_has_every_getter(_folder: pathlib.Path) -> None:
 if __name__ == "__main__":
     run_tests([the_status_does_not_wait_for_a_slow_chain, wrong_bytes_are_named_as_the_reason,
                the_table_has_every_getter, unread_copies_stop_counting_and_are_not_replaced, an_absence_raises_nothing,
+               a_surplus_copy_counts_again_if_the_other_fails_before_its_removal, an_explanation_says_that_no_copy_can_be_read,
                each_getter_reverts_in_turn])

@@ -310,9 +310,7 @@ void plan_budgets::note_obstacle(const target_plan& p, budgets::upkeep_reserve::
 }
 
 void plan_budgets::on_event(const event& e) {
-  if (e.kind == event_kind::deal_activated)
-    return;
-  if (e.kind == event_kind::deal_published) {
+  if (e.kind == event_kind::deal_published || e.kind == event_kind::deal_activated) {
     const auto published = service_.newest()->get<deal>(deal_uuid{e.subject});
     const auto ended = [](const moment& m) { return !is_good(static_cast<deal_state>(m.state)); };
     if (!published || std::ranges::any_of(published->value.life, ended)) // it was given up, and counts again
