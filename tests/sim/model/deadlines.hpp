@@ -14,6 +14,8 @@ inline constexpr duration detection = 8 * day;
 inline constexpr duration repair = detection + 7 * day + first_copies;
 /// A piece gets one round of replacements in this time.
 inline constexpr duration replacement_round = 30 * day;
+/// A provider that fails every check is excluded, until this long after the last failure.
+inline constexpr duration exclusion = 30 * day;
 /// `backup-stale`: seven days without a new recoverable run, after the one that the last run may take.
 inline constexpr duration backup_alarm = 8 * day;
 /// A deal gets its successor this long before its end, and a warm provider's notice is longer.

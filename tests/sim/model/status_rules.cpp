@@ -23,6 +23,8 @@ std::string condition_text(const json::value& condition) {
 
 bool status_rules::check_daily() {
   site_.copies.audit();
+  for (const auto& provider : site_.copies.holders_without_sound_copy())
+    failed_all_checks_at_[provider] = now();
   check_conditions();
   const auto& disk = site_.node.hardware;
   if (disk.disk_size != 0 && !site_.troubles.is_blocked() && used_bytes(disk.disk_folder) > disk.disk_size)
@@ -44,6 +46,9 @@ std::int64_t status_rules::spare_providers(const std::string& content) const {
       site_.setup.is_warm() ? filecoin_network::warm_providers : filecoin_network::market_providers;
   const auto& copies = site_.copies;
   auto barred = copies.holders_without_sound_copy(); // they fail every check, which excludes them
+  for (const auto& [provider, last] : failed_all_checks_at_)
+    if (now() - last < deadline::exclusion + deadline::first_copies)
+      barred.insert(provider);
   barred.insert(site_.troubles.lasting_provider);
   auto spare = all;
   for (const auto& piece : copies.pieces_of(content)) {
