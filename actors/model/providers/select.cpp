@@ -142,10 +142,12 @@ struct screening {
     return no(p, errc::none, {});
   }
 
-  /// A repair may get its turn in the budget only rarely, so it does not spend one on a provider that has just refused.
+  /// A repair may get its turn in the budget only rarely, so it does not spend one on a provider that has just refused
+  /// or that fails its checks, even if that is trusted or has a data set.
   bool is_last_resort(const provider& p) const {
-    return wanted.trials.is_upkeep && p.refused_at != no_epoch
-           && now - std::max(p.refused_at, p.avoid_until) <= 60 * epochs_per_day;
+    const bool has_refused =
+        p.refused_at != no_epoch && now - std::max(p.refused_at, p.avoid_until) <= 60 * epochs_per_day;
+    return wanted.trials.is_upkeep && (has_refused || fails_checks(p, now));
   }
 
   bool better(const provider& a, const provider& b) const {

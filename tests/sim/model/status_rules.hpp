@@ -36,7 +36,7 @@ private:
   int days_without_new_run_ = 0; ///< that became recoverable
   std::int64_t newest_run_ = 0;
   duration newest_run_seen_at_{0};
-  std::map<std::string, duration> first_seen_; ///< by content
+  std::map<std::string, duration> first_seen_;           ///< by content
   std::map<std::string, duration> failed_all_checks_at_; ///< by provider
 };
 

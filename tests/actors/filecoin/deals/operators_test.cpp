@@ -55,6 +55,17 @@ TEST(provider_health, a_repair_tries_others_before_the_provider_that_has_refused
   EXPECT_EQ(choose(wanted, known, {}, now).chosen.at(0).id, known[0].id);
 }
 
+TEST(provider_health, a_repair_tries_others_before_a_trusted_provider_that_fails_its_checks) {
+  std::vector known{offering(1), offering(2)};
+  const epoch now{1000};
+  known[0].checks_failing_since = known[0].check_failed_at = now;
+  selection_request wanted{.wanted = 1};
+  wanted.terms.trusted = {known[0].id};
+  EXPECT_EQ(choose(wanted, known, {}, now).chosen.at(0).id, known[0].id);
+  wanted.trials.is_upkeep = true;
+  EXPECT_EQ(choose(wanted, known, {}, now).chosen.at(0).id, known[1].id);
+}
+
 std::vector<std::uint64_t> chosen_ids(const std::vector<provider>& known, std::uint32_t wanted, epoch now) {
   std::vector<std::uint64_t> ids;
   for (const auto& p : choose({{}, 1024, wanted, {}, false, {}}, known, {}, now).chosen)
