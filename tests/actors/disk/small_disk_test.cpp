@@ -2,6 +2,7 @@
 #include "actors/model/budgets/user_budgets.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/local_store_requests.hpp"
+#include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/store/holdings/room_requests.hpp"
 #include "tests/actors/support/service_requests.hpp"
 
