@@ -10,7 +10,7 @@ result<transaction_builder> release_copies(const domain& env, const records::rea
                                            const warm_evidence& evidence, surplus_copies& outcome);
 
 /// Lets an ended copy that is still in its set count again, if offloaded data has no sound copy without it. It is read
-/// at once, but stands in for no other before its next proof, because its removal may be on its way.
+/// at once, but allows no other release before its next proof, because its removal may be pending.
 result<transaction_builder> reinstate_copy(const domain& env, const records::reader& state, const deal_uuid& id,
                                            epoch covered_from);
 
