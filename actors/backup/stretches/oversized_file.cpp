@@ -258,7 +258,7 @@ task<nothing> oversized_file::seal_stretch(cid root) {
   const auto made = new_content(writer_->id(), stretches::stretch_name{settings_.label, root}.text(), dag);
   const bucket_id own_bucket{job_.d.world.uuid()};
   const auto build = [this, made, own_bucket](const records::reader& state) {
-    return record_stretch(job_.d, state, settings_, made, own_bucket);
+    return record_stretch(job_.d, state, {job_.run.job.owner, job_.run.job.name}, settings_, made, own_bucket);
   };
   crash_point("stretch.before_commit");
   writer_->keep(true);

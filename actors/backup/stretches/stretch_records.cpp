@@ -183,8 +183,8 @@ result<std::optional<placement>> find_other_part(const records::reader& state, c
   return found;
 }
 
-result<transaction_builder> record_stretch(const domain& d, const records::reader& state, const file_settings& file,
-                                           content made, const bucket_id& id) {
+result<transaction_builder> record_stretch(const domain& d, const records::reader& state, const job_key& job,
+                                           const file_settings& file, content made, const bucket_id& id) {
   using records::fact;
   const auto now = made.created_at;
   auto b = new_bucket({made.owner, std::string{node_bucket_prefix} + "stretch", 0, 1}, {}, id, now, made.created);
@@ -198,6 +198,8 @@ result<transaction_builder> record_stretch(const domain& d, const records::reade
   WEIR_TRY(auto t, create(state, d.records(), made));
   if (t.empty()) // a try with an unknown outcome has committed it
     return t;
+  WEIR_TRY(const auto running, state.get<queue_job>(job));
+  t.update(running, running.value); // a removal of the job that has not seen this stretch is then built again
   t.create(b);
   t.say(event_kind::bucket_created, id.value, b.owner, {fact("name", b.name), fact("threshold", b.threshold)});
   t.say(event_kind::content_assigned, made.id.value, made.owner, {fact("bucket", id)});

@@ -1,5 +1,6 @@
 #pragma once
 // The rules and transactions of a file that is stored in stretches. Pure functions of a reader.
+#include "actors/model/queue/job_records.hpp"
 #include "actors/store/content/stretches.hpp"
 #include "actors/store/holdings/pieces/shelf.hpp"
 #include "actors/support/domain.hpp"
@@ -35,8 +36,9 @@ result<std::optional<placement>> find_other_part(const records::reader& state, c
                                                  const file_settings& file, const std::vector<cid>& pieces);
 
 /// Creates the stretch in a closed bucket of its own, so that it is packed at once and shares no piece.
-result<transaction_builder> record_stretch(const domain& d, const records::reader& state, const file_settings& file,
-                                           content made, const bucket_id& id);
+/// errc::not_found if the job was removed: that has dropped the other stretches, and this one would be paid in vain.
+result<transaction_builder> record_stretch(const domain& d, const records::reader& state, const job_key& job,
+                                           const file_settings& file, content made, const bucket_id& id);
 
 /// The file has to be read again.
 error lost_piece_error();

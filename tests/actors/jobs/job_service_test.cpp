@@ -1,5 +1,8 @@
 // The service `jobs`.
+#include "actors/backup/stretches/stretch_records.hpp"
+#include "actors/collections/requests.hpp"
 #include "actors/jobs/job_requests.hpp"
+#include "actors/store/content/upload.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::test {
@@ -64,6 +67,33 @@ TEST_F(job_service, does_not_replace_a_job_that_it_cannot_read) {
   const auto changed = put_job(once_failing_reader{records->snapshot()}, wanted, {});
   ASSERT_FALSE(changed);
   EXPECT_EQ(changed.error().code, errc::io);
+}
+
+TEST_F(job_service, no_stretch_outlives_a_removal_of_its_job_at_the_same_time) {
+  ASSERT_TRUE(put("docs", {.kind = "gc", .every = 60}));
+  const auto job = all<queue_job>().at(0);
+  const file_settings file{*request(collections::create_request{"docs"}), "image"};
+  domain d;
+  d.commits.records = records;
+  const auto stretch = [&] {
+    const uploaded dag{upload("file", random_bytes(10)).cid, 10, 10, 1, 1};
+    const auto made =
+        make_content(stretches::make_id(next_uuid()), {job.owner, "stretch"}, dag, epoch{1}, unix_ms{wall});
+    return record_stretch(d, *records->snapshot(), {job.owner, job.name}, file, made, bucket_id{next_uuid()});
+  };
+  const auto removal = [&] { return remove_job(*records->snapshot(), {job.owner, job.name}); };
+  const auto commit = [this](result<transaction_builder> t) {
+    const auto done = t ? to_status(records->commit(t->take(), unix_ms{wall})) : status{t.error()};
+    return done ? errc::none : done.error().code;
+  };
+
+  const auto early_removal = removal();
+  ASSERT_EQ(commit(stretch()), errc::none);
+  EXPECT_EQ(commit(early_removal), errc::conflict) << "it has not seen the stretch";
+  const auto late_stretch = stretch();
+  ASSERT_EQ(commit(removal()), errc::none);
+  EXPECT_EQ(commit(late_stretch), errc::conflict);
+  EXPECT_EQ(commit(stretch()), errc::not_found);
 }
 
 TEST_F(job_service, runs_a_job_on_its_schedule_unless_it_is_paused) {
