@@ -80,8 +80,14 @@ void chain_view::follow_leader(epoch followed) {
   head_.of_leader = std::max(head_.of_leader, followed);
 }
 
+void chain_view::on_leader_head() {
+  const std::lock_guard lock{mutex_};
+  leader_heard_at_ = options_.wall();
+}
+
 void chain_view::follow_self() {
   const std::lock_guard lock{mutex_};
+  leader_heard_at_.reset();
   is_follower_ = false;
   if (is_live_)
     head_.of_leader = std::max(head_.of_leader, head_.height);
@@ -182,6 +188,13 @@ bool chain_view::is_current() const {
 bool chain_view::is_receiving_heads() const {
   const std::lock_guard lock{mutex_};
   return is_connected_ && (options_.is_simulated || options_.wall().value - heard_at_.value <= max_head_gap_ms);
+}
+
+bool chain_view::knows_present_head() const {
+  if (is_receiving_heads())
+    return true;
+  const std::lock_guard lock{mutex_};
+  return leader_heard_at_ && std::abs(options_.wall().value - leader_heard_at_->value) <= max_head_gap_ms;
 }
 
 bool chain_view::was_offline_since(unix_ms time) const {

@@ -71,6 +71,8 @@ public:
   /// In a cluster only the leader follows the deals. A member that does not lead calls this with each `followed` that
   /// the leader reports, and with no_epoch while it hears none.
   void follow_leader(epoch followed);
+  /// The leader is getting heads, and this member's epoch has reached the one that it has just reported.
+  void on_leader_head();
   /// Makes this node's own heads count again.
   void follow_self();
   /// For a node that has left its network, and is no longer given a chain.
@@ -97,6 +99,8 @@ public:
   bool was_offline_since(unix_ms time) const;
   /// Whether the chain is connected, and on a real network has sent a head within the last minutes.
   bool is_receiving_heads() const;
+  /// Whether it is, or this member follows a leader that has reported a head within the last minutes.
+  bool knows_present_head() const;
   bool is_simulated() const { return options_.is_simulated; }
 
 private:
@@ -130,6 +134,7 @@ private:
   epoch recordable_ = no_epoch;         ///< the newest head that arrived while the store accepted writes
   unix_ms passed_leader_at_{};          ///< when a head first was over a day ahead of the leader's
   unix_ms heard_at_{}, online_since_{}; ///< the arrival of the newest head, and of the first one after an outage
+  std::optional<unix_ms> leader_heard_at_;
   epoch_delta simulated_epochs_ = 0;
   epoch read_due_ = no_epoch, next_read_due_ = no_epoch;
   unix_ms next_read_due_since_{};

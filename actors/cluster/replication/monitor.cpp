@@ -227,9 +227,23 @@ struct monitor_state {
     if (!chain || d.cluster->leading)
       return;
     notifier.observe(d);
-    if (const auto height = report.number(metrics::followed, UINT64_MAX); height != UINT64_MAX)
+    if (const auto height = report.number(metrics::followed, UINT64_MAX); height != UINT64_MAX) {
       chain->follow_leader(epoch{static_cast<std::int64_t>(height)});
+      if (const auto head = report.number(metrics::head); head != 0) // 0 while the leader gets no heads
+        take_leader_head(epoch{static_cast<std::int64_t>(head)});
+    }
     notifier.observe(d);
+  }
+
+  /// A member that has lost its chain needs the epoch to tell the age of a check, and to repeat work that is due.
+  void take_leader_head(epoch head) {
+    const auto& chain = d.world.chain;
+    if (chain->is_receiving_heads() || !d.is_chain_current())
+      return;
+    if (head <= d.clock->now())
+      return chain->on_leader_head();
+    self->request(d.ticker, std::chrono::seconds{30}, weir::tick{head})
+        .then([chain] { chain->on_leader_head(); }, [](const caf::error&) {}); // the next heartbeat repeats it
   }
 
   /// Only a record that was read excuses the member's silence.

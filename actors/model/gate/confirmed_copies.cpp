@@ -1,7 +1,6 @@
 #include "actors/model/gate/confirmed_copies.hpp"
 
 #include "actors/model/checks/holder_failures.hpp"
-#include "actors/model/cluster/context.hpp"
 #include "actors/model/datasets/dataset_contents.hpp"
 #include "actors/model/deals/deal_records.hpp"
 #include "actors/model/deals/piece_copies.hpp"
@@ -39,8 +38,7 @@ void confirmation::add(confirmation other) {
 }
 
 bool knows_present_epoch(const domain& env) {
-  const bool follows_leader = env.cluster && !env.cluster->leading; // which reports the head, also without a chain here
-  return env.is_chain_current() && (follows_leader || !env.world.chain || env.world.chain->is_receiving_heads());
+  return env.is_chain_current() && (!env.world.chain || env.world.chain->knows_present_head());
 }
 
 bool has_current_copies(const domain& env, const records::reader& state) {

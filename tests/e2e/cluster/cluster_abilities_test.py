@@ -8,6 +8,7 @@ from support.cluster.contents import await_six_deals
 from support.cluster.faults import ChainLink, add_without_mount
 from support.cluster.fixture import Cluster, Member
 from support.harness import check, run_tests, weir, write_tree
+from support.ipfs.reachability import metric
 from support.node.signals import refusing_writes
 from support.polling import eventually
 from support.warm.contract_proxy import ContractProxy
@@ -36,6 +37,7 @@ def a_leader_that_loses_its_chain_hands_over(folder: pathlib.Path) -> None:
         (folder / "file").write_bytes(random.Random(1).randbytes(200_000))
         weir(a.api, "bucket", "create", "b", "--count", 1)
         await_six_deals(b, weir(a.api, "add", folder / "file", "--bucket", "b")[-1])
+        eventually(lambda: metric(a, "weir_epoch") == metric(b, "weir_epoch"), "the member without a chain to take the leader's epoch")
 
         links[1].cut()
         eventually(lambda: unassigned(a) == unassigned(b) == ["chain"], "the condition")

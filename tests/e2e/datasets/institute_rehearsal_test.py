@@ -142,11 +142,13 @@ class Institute:
     def replicate(self, *options: str) -> None:
         self.start(*options)
         self.until(lambda: sum(self.sent().values()) > DATA // 4, "a quarter of the data")
+        self.until(lambda: self.api.get("/api/v1/deals", state="active")["items"], "a final deal")  # the next offload meets the cut
         leader = self.cluster.leader()
         self.links[leader.name].cut()
         self.until(lambda: self.cluster.leader() is not leader, "a leader that has the chain")
         sent_with_chain = self.sent()[leader.name]
         self.until(lambda: self.replication()["state"] == "completed", "the replication")
+        self.until(lambda: not leader.api.get("/api/v1/store/held")["items"], "the member without a chain to free its disk")
         if leader.name != CORES[-1] or not options:
             check(self.sent()[leader.name] > sent_with_chain + MIB, "the member without a chain has stopped serving")
 

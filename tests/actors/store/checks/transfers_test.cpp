@@ -152,6 +152,22 @@ TEST_F(transfers, on_a_slow_link_each_deal_is_proposed_when_the_one_before_has_i
   EXPECT_NE(nth(2).piece, nth(3).piece);
 }
 
+TEST_F(transfers, a_member_without_heads_knows_the_present_only_while_its_leader_reports_them) {
+  start();
+  chain_view view{records, {.is_configured = true, .wall = [this] { return unix_ms{wall}; }}};
+  view.on_head(epoch{1}, wall / 1000);
+  view.on_connection_lost();
+  view.follow_leader(epoch{1});
+  EXPECT_FALSE(view.knows_present_head()) << "the leader may have lost the chain too";
+  view.on_leader_head();
+  EXPECT_TRUE(view.knows_present_head());
+  wall += 600'000;
+  EXPECT_FALSE(view.knows_present_head());
+  view.on_leader_head();
+  view.follow_self();
+  EXPECT_FALSE(view.knows_present_head());
+}
+
 TEST_F(transfers, a_deal_that_fails_after_a_sleep_counts_only_against_a_provider_that_had_the_piece) {
   outside_world world;
   world.wall = [this] { return unix_ms{wall}; };
