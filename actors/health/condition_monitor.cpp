@@ -103,6 +103,8 @@ history_delays condition_monitor::delays() const {
 /// advances on the day of the review that sees it.
 void condition_monitor::on_transaction(const committed& t) {
   const auto needs_review = [this](const event& e) {
+    if (e.kind == event_kind::payments_paused || e.kind == event_kind::payments_resumed)
+      stored_reading_.mark_outdated();
     if (e.kind != event_kind::collection_changed)
       return e.kind == event_kind::queue_failed;
     const auto state = fact_of(e, "state");

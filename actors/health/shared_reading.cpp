@@ -2,6 +2,8 @@
 
 #include <caf/scheduled_actor.hpp>
 
+#include <algorithm>
+
 namespace weir::health {
 
 shared_reading::clock::time_point shared_reading::now() const {
@@ -12,8 +14,8 @@ task<nothing> shared_reading::refresh(clock::duration max_age) {
   constexpr std::chrono::milliseconds slow{50};
   constexpr std::chrono::seconds max_reuse{60};
   constexpr int reuse_factor = 50;
-  if (last_duration_ > slow)
-    max_age = std::max(max_age, std::min<clock::duration>(reuse_factor * last_duration_, max_reuse));
+  if (const auto shortest = std::ranges::min(last_durations_); shortest > slow)
+    max_age = std::max(max_age, std::min<clock::duration>(reuse_factor * shortest, max_reuse));
   if ((!is_outdated_ && finished_runs_ > 0 && now() - ended_ < max_age) || (is_running_ && now() - started_ > max_wait))
     return nothing{};
   auto done = of_next_run_.emplace_back().get_task();
@@ -49,7 +51,7 @@ void shared_reading::finish() {
   is_running_ = has_timeout_ = false;
   ++finished_runs_;
   ended_ = now();
-  last_duration_ = ended_ - started_;
+  last_durations_.at(finished_runs_ % last_durations_.size()) = ended_ - started_;
   const auto waiting = std::exchange(of_this_run_, {});
   if (!of_next_run_.empty()) {
     start_timeout();

@@ -3,6 +3,7 @@
 // so a disk that hangs does not take the answers with it.
 #include "actors/support/service/service.hpp"
 
+#include <array>
 #include <chrono>
 #include <functional>
 #include <vector>
@@ -19,7 +20,8 @@ public:
   shared_reading(service& owner, std::function<task<nothing>()> start) : owner_{owner}, start_{std::move(start)} {}
 
   /// Ends after a run that began after this call, or after `max_wait`. It does so at once if the last run ended less
-  /// than `max_age` ago. A slow run counts as new for 50 times its duration.
+  /// than `max_age` ago. After three slow runs in a row, the last counts as new for 50 times the shortest. A single one
+  /// may only have met a busy moment.
   task<nothing> refresh(clock::duration max_age);
   /// The next `refresh` does not count the last run as new.
   void mark_outdated() { is_outdated_ = true; }
@@ -36,7 +38,7 @@ private:
   std::function<task<nothing>()> start_;
   std::vector<task_promise<nothing>> of_this_run_, of_next_run_;
   clock::time_point started_, ended_;
-  clock::duration last_duration_{};
+  std::array<clock::duration, 3> last_durations_{};
   std::uint64_t finished_runs_ = 0;
   bool is_running_ = false, has_timeout_ = false, is_outdated_ = false;
 };

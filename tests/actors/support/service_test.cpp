@@ -1,6 +1,7 @@
 // The frame of the services, with a service that does what the test says.
 #include "actors/support/service/service.hpp"
 
+#include "actors/health/shared_reading.hpp"
 #include "tests/actors/support/service_fixture.hpp"
 
 namespace weir::test {
@@ -38,7 +39,7 @@ struct sample_service : service {
     WEIR_AWAIT(const int doubled, c.run_blocking(pool_lane::file, [q]() -> result<int> { return 2 * q.number; }));
     co_return doubled;
   }
-  task<nothing> wait(const request_context& /* c */, const wait_forever& /* q */) { return never.get_task(); }
+  task<nothing> wait(const request_context& /* c */, const wait_forever& /* q */) { return on_wait(); }
 
   task<nothing> schedule(const request_context& /* c */, const schedule_items& /* q */) {
     mark_at("late", unix_ms{now().value + 7'200'000});
@@ -59,6 +60,7 @@ struct sample_service : service {
   std::vector<std::string> passes;
   int failures = 0;
   task_promise<nothing> never;
+  std::function<task<nothing>()> on_wait = [this] { return never.get_task(); };
 };
 
 struct service_frame : service_fixture {
@@ -96,6 +98,23 @@ TEST_F(service_frame, answers_a_typed_request_for_its_caller) {
   const auto elsewhere = begin_request(service_id{"absent"}, double_number{1});
   run();
   EXPECT_EQ(elsewhere->value().error().code, errc::unsupported);
+}
+
+TEST_F(service_frame, a_reading_is_reused_only_if_it_is_slow_each_time) {
+  int runs = 0;
+  health::shared_reading reading{*logic, [&] {
+                                   ++runs;
+                                   return logic->delay(100ms);
+                                 }};
+  logic->on_wait = [&] { return reading.refresh({}); };
+  for (const int expected : {1, 2, 3, 3}) {
+    const auto outcome = begin_request(sample_id, wait_forever{});
+    run();
+    elapse(100ms);
+    EXPECT_TRUE(outcome->has_value());
+    EXPECT_EQ(runs, expected);
+  }
+  elapse(health::shared_reading::max_wait); // its timers refer to it
 }
 
 TEST_F(service_frame, fails_its_open_requests_when_it_exits) {
