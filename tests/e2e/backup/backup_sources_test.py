@@ -162,6 +162,7 @@ def new_inodes_cost_no_read(folder: pathlib.Path) -> None:
         home.back_up(source)
         inodes = [(source / name).stat().st_ino for name in files]
         subprocess.run(["umount", folder / "disk"], check=True)
+        eventually(lambda: not subprocess.check_output(["losetup", "--associated", folder / "disk.img"]), "the driver's last writes")
         loop = subprocess.check_output(["losetup", "--find", "--show", folder / "disk.img"], text=True).strip()
         subprocess.run(["mount.exfat-fuse", loop, folder / "disk"], capture_output=True, check=True)
         subprocess.run(["losetup", "--detach", loop], check=True)
