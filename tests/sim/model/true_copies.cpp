@@ -158,9 +158,9 @@ void true_copies::check_content(const std::string& id, const layout& before, dur
     return has_not_lapsed(piece, holder) && is_confirmable(piece, holder);
   });
   const int confirmable = count_copies(now_, id, is_confirmable);
-  const bool has_lapsed = confirmable == 0 && count_copies(before, id, is_sound) > 0;
+  const bool has_just_lapsed = confirmable == 0 && count_copies(before, id, is_sound) > 0;
   const int enough = disks_ != nullptr ? 1 : enough_copies;
-  if (confirmable >= std::min(before_release, enough) && !has_lapsed)
+  if (confirmable >= std::min(before_release, enough) && !has_just_lapsed)
     return;
   const auto wanted = must_read(the_process().records.lock()->snapshot()->find<content>(content_id{id}));
   if (!wanted || wanted->value.state == content_state::removed)
@@ -170,7 +170,7 @@ void true_copies::check_content(const std::string& id, const layout& before, dur
   if (confirmable < std::min({before_release, enough, static_cast<int>(wanted->value.copies)}))
     fail_run(confirmable == 0 ? "no last readable copy is given up" : "a copy is given up only for confirmed ones",
              story);
-  if (has_lapsed && !may_lapse(wanted->value.owner.value))
+  if (has_just_lapsed && !may_lapse(wanted->value.owner.value))
     fail_run("no last readable copy is left to end", story);
 }
 
@@ -288,6 +288,15 @@ std::vector<std::string> true_copies::packed_contents() const {
   for (const auto& [content, places] : now_.places)
     contents.push_back(content);
   return contents;
+}
+
+bool true_copies::has_lapsed(const std::string& owner, const std::vector<std::string>& pieces) {
+  std::set<std::string> on_chain;
+  for (const auto& copy : network_.copies())
+    if (!copy.has_ended)
+      on_chain.insert(copy.piece);
+  return disks_ == nullptr && may_lapse(owner)
+         && std::ranges::any_of(pieces, [&](const std::string& piece) { return !on_chain.contains(piece); });
 }
 
 bool true_copies::has_piece_without_provider() const {

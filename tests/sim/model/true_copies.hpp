@@ -48,6 +48,8 @@ public:
   std::vector<std::string> packed_contents() const;
   /// Whether a fault has left a piece that a content needs without a provider that returns it.
   bool has_piece_without_provider() const;
+  /// Whether the owner could not pay for upkeep, and the chain has no copy of one of these pieces any more.
+  bool has_lapsed(const std::string& owner, const std::vector<std::string>& pieces);
   /// The content's pieces and their holders, for a failure's report.
   std::string describe(const std::string& content) const { return describe(now_, content); }
 

@@ -197,6 +197,9 @@ void user::recover() {
   const auto sources = choose_sources();
   if (site_.setup.has_backup())
     site_.note_partial_runs();
+  std::map<std::string, std::vector<std::string>> pieces; // by archive, as the lost node had placed them
+  for (const auto& each : site_.archives)
+    pieces[each.name] = site_.copies.pieces_of(each.content);
   node.kill_node();
   node.lose_disk();
   fs::remove_all(site_.source.top());
@@ -213,10 +216,14 @@ void user::recover() {
   if (site_.setup.has_backup())
     restore_backup();
   std::erase_if(site_.archives, [](const archive& each) { return !each.was_called_safe; });
-  for (const auto& each : site_.archives)
-    if (const auto folder = site_.download(each.name, each.owner);
-        folder.empty() || !first_difference(folder, {{archive::file_name, each.file}}).empty())
+  std::erase_if(site_.archives, [&](const archive& each) {
+    const auto folder = site_.download(each.name, each.owner);
+    if (folder.empty() && site_.copies.has_lapsed(each.owner, pieces.at(each.name)))
+      return true;
+    if (folder.empty() || !first_difference(folder, {{archive::file_name, each.file}}).empty())
       fail_run("the seed words bring everything back", each.name + " was called safe, and has not come back.");
+    return false;
+  });
   node.must_run({"resume"});
   if (site_.setup.has_vaults) // one that the recovery has not read may be newer
     for (const auto& name : vault_names) {
