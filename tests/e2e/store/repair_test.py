@@ -47,6 +47,29 @@ def unpaid_warm_data_is_fetched_back_and_stays(folder: pathlib.Path) -> None:
         site.until(lambda: not has_local_piece(site.api), "the offload after the deposit", 120)
 
 
+def data_is_fetched_from_its_ending_deal_when_the_renewed_copy_fails(folder: pathlib.Path) -> None:
+    with signal_rig(folder) as rig:
+        def advance_to(days_left: int) -> None:
+            rig.advance(old["end"] - days_left * DAY - rig.cluster.control.get("/devnet/status")["head"])
+
+        def renewed() -> list[Json]:
+            return [d for d in rig.content(content)["deals"] if d["replaces"] and d["state"] == "active" and d["check"] == "passed"]
+        rig.start()
+        content = rig.add_safe("film")
+        [old] = content["deals"]
+        rig.weir("offload", content["id"])
+        rig.set_providers([old["provider"]], refuse="full")
+        advance_to(20)
+        [new] = rig.until(renewed, "the renewal", 20)
+        rig.until(lambda: not has_local_piece(rig.api), "the offload after the renewal")
+        rig.set_providers([new["provider"]], unsealed="off")
+        advance_to(4)
+        rig.until(lambda: has_local_piece(rig.api), "the piece to be fetched back", 1)
+        rig.until(lambda: rig.weir("store", "held"), "the gate to hold the file", 1)
+        rig.set_providers([new["provider"]], unsealed="on")
+        rig.until(lambda: not has_local_piece(rig.api), "the offload once the new copy answers", 120)
+
+
 def a_damaged_local_piece_is_repaired_before_its_rent_ends(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *WARM) as cluster:
         site, node = funded_site(cluster), cluster.members[0]
@@ -252,6 +275,7 @@ if __name__ == "__main__":
     run_tests([
         warm_copies_are_replaced_when_no_holder_serves,
         unpaid_warm_data_is_fetched_back_and_stays,
+        data_is_fetched_from_its_ending_deal_when_the_renewed_copy_fails,
         a_damaged_local_piece_is_repaired_before_its_rent_ends,
         an_unpaid_car_without_its_source_is_fetched_back,
         an_unpaid_car_is_fetched_back_when_its_source_goes_later,
