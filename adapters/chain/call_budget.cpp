@@ -23,7 +23,7 @@ call_priority priority_of(std::string_view method) {
     return std::any_of(prefixes.begin(), prefixes.end(), [method](auto p) { return method.starts_with(p); });
   };
   if (starts_with_any({"ChainHead", "ChainGetFinalizedTipSet", "ChainGetGenesis", "ChainGetTipSetByHeight",
-                       "StateNetwork", "Version"}))
+                       "StateNetwork", "Version", "eth_getBlockByNumber"}))
     return call_priority::head;
   if (starts_with_any({"Mpool", "Gas", "Wallet", "StateMarketBalance", "StateSearchMsg", "StateLookupID",
                        "StateDealProviderCollateralBounds", "StateVerifiedClientStatus"}))

@@ -6,8 +6,10 @@
 #include "adapters/http/websocket.hpp"
 #include "messages/support/log.hpp"
 #include "messages/support/retry.hpp"
+#include "storage/ethereum/text.hpp"
 
 #include <algorithm>
+#include <utility>
 
 namespace weir::lotus {
 
@@ -16,7 +18,18 @@ namespace {
 constexpr std::uint64_t subscribe_id = 1;
 constexpr int polls_per_attempt = 40; ///< then the WebSocket is tried again
 
+/// Without F3, ChainGetFinalizedTipSet is this far behind the head.
+constexpr epoch_delta slow_finality = 900;
+
 const rpc_call subscribe_call{"ChainNotify", "[]", call_kind::read};
+const rpc_call finalized_tag_call{"eth_getBlockByNumber", R"(["finalized",false])", call_kind::read};
+
+/// no_epoch if the node has no Ethereum API, or gives any other answer than a block.
+epoch block_height_in(const result<json_ptr>& answer) {
+  const auto number = answer ? ethereum::parse_quantity((**answer)["number"].text) : result<uint256>{answer.error()};
+  const auto height = number ? number->u64() : std::nullopt;
+  return height && std::in_range<std::int64_t>(*height) ? epoch{static_cast<std::int64_t>(*height)} : no_epoch;
+}
 
 result<tipset> tipset_in(const result<json_ptr>& answer) {
   return answer ? decoding([&] { return read_tipset(**answer); }) : result<tipset>{answer.error()};
@@ -178,9 +191,30 @@ struct head_feed::core : std::enable_shared_from_this<core> {
       c.log_finality(final);
       if (final && c.who.pass(*final) && o.keep_landmark)
         o.keep_landmark(*final);
-      c.reports.deliver(final ? std::optional{final->height} : std::nullopt, o.wall_clock ? o.wall_clock() : 0,
-                        o.wall_clock ? o.longest_lag : 0);
+      if (final && c.reports.head() - final->height >= slow_finality)
+        return c.ask_finalized_tag(final->height);
+      c.deliver_heads(final ? std::optional{final->height} : std::nullopt);
     });
+  }
+
+  /// Lotus computes the tag by FRC-0089: a reorganization reaches it with a probability below 2^-30, if at most 30 %
+  /// of the power attacks. It can move back, so the landmark does not follow it.
+  void ask_finalized_tag(epoch at_least) {
+    rpc.call(finalized_tag_call, [weak = weak_from_this(), at_least](const result<json_ptr>& got) {
+      const auto self = weak.lock();
+      if (!self || self->ended)
+        return;
+      if (self->who.is_doubtful())
+        return self->go_on();
+      const auto tagged = block_height_in(got);
+      // A backend that is ahead can name an epoch of which the listeners have not heard.
+      self->deliver_heads(tagged < self->reports.head() ? std::max(tagged, at_least) : at_least);
+    });
+  }
+
+  void deliver_heads(std::optional<epoch> finalized) {
+    const auto& clock = options.wall_clock;
+    reports.deliver(finalized, clock ? clock() : 0, clock ? options.longest_lag : 0);
   }
 
   void log_finality(const result<tipset>& final) {

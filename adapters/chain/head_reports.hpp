@@ -29,6 +29,7 @@ public:
 
   /// Something was gathered since the last delivery or loss.
   bool has_news() const { return fresh_; }
+  epoch head() const { return head_ ? head_->height : no_epoch; }
   bool is_below_final(epoch height) const { return height < finalized_; }
 
   const std::optional<head_changes>& newest() const { return newest_; }

@@ -105,6 +105,9 @@ status set_gateway(core& c, const json::value& j) {
   if (json::find_member(j, "lookBack")) {
     WEIR_TRY(limits.look_back, whole(j, "lookBack", max_advance));
   }
+  if (json::find_member(j, "finalizedDepth")) {
+    WEIR_TRY(limits.finalized_depth, whole(j, "finalizedDepth", c.node->chain().params().finality));
+  }
   auto backend = c.rpc->backend();
   if (json::find_member(j, "lag")) {
     WEIR_TRY(backend.lag, whole(j, "lag", c.node->chain().params().finality));
@@ -272,7 +275,8 @@ void do_join(core& c, const http::exchange_ptr& x, const json::value& j) {
 }
 
 status do_reorg(core& c, const json::value& j) {
-  WEIR_TRY(auto depth, whole(j, "depth", 1'000'000));
+  const auto tag_depth = c.rpc->gateway().finalized_depth;
+  WEIR_TRY(auto depth, whole(j, "depth", tag_depth != 0 ? tag_depth : 1'000'000));
   WEIR_TRY(auto drop, flag_field(j, "drop", false));
   return c.reorg(static_cast<std::size_t>(depth), drop ? reverted_messages::drop : reverted_messages::return_to_pool);
 }

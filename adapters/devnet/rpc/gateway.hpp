@@ -14,6 +14,7 @@ struct gateway_limits {
   epoch_delta look_back = 2000;         ///< for events and tipsets, as at Glif
   epoch_delta event_range = 360;        ///< widest range of one request for events
   epoch_delta message_look_back = 20;   ///< for StateSearchMsg
+  epoch_delta finalized_depth = 0;      ///< of the Ethereum tag `finalized`; 0: the chain's finality
 };
 
 /// A token bucket that holds one minute of calls. The devnet's epochs can be much shorter than real ones, so each new

@@ -62,8 +62,10 @@ tipset_ptr tipset_of_block(context& c, const json::value& tag) {
     return latest_tipset(c);
   if (tag.text == "pending")
     return head;
-  if (tag.text == "finalized" || tag.text == "safe")
-    return c.node.chain().at_height(std::max(epoch{0}, head->height() - c.node.chain().params().finality));
+  if (tag.text == "finalized" || tag.text == "safe") {
+    const auto depth = c.gateway.finalized_depth != 0 ? c.gateway.finalized_depth : c.node.chain().params().finality;
+    return c.node.chain().at_height(std::max(epoch{0}, head->height() - depth));
+  }
   const auto number = eth_parsed(ethereum::parse_quantity(tag.text)).u64().value_or(UINT64_MAX);
   if (number >= static_cast<std::uint64_t>(head->height().value))
     throw rpc_failure{1, "requested a future epoch (beyond 'latest')"};

@@ -48,7 +48,9 @@ json fake_node::tipset(std::int64_t height) {
 
 json fake_node::reply(const json& request) {
   std::lock_guard lock{mutex};
-  auto method = request["method"].get<std::string>().substr(std::string_view{"Filecoin."}.size());
+  auto method = request["method"].get<std::string>();
+  if (!method.starts_with("eth_"))
+    method.erase(0, std::string_view{"Filecoin."}.size());
   ++calls[method];
   last_params = request["params"];
   auto out =

@@ -135,6 +135,28 @@ TEST_F(lotus_chain, heads_come_as_the_node_tells_them) {
   caf::anon_send_exit(second, caf::exit_reason::user_shutdown);
 }
 
+TEST_F(lotus_chain, the_finalized_tag_counts_where_it_is_nearer_than_900_epochs) {
+  const auto finalized_at = [this](std::int64_t head, std::int64_t behind) {
+    set("ChainGetFinalizedTipSet", tipset(head - behind));
+    notify(json::array({change("current", head)}));
+    const auto heard = hears.next();
+    return heard.substr(heard.find(' ') + 1);
+  };
+  begin();
+  listen();
+  EXPECT_EQ(finalized_at(1000, 900), "f100") << "the node has no Ethereum API";
+  set("eth_getBlockByNumber", {{"number", "0x3d0"}});
+  EXPECT_EQ(finalized_at(1001, 900), "f976");
+  set("eth_getBlockByNumber", {{"number", "0x66"}});
+  EXPECT_EQ(finalized_at(1002, 900), "f976") << "the tag has moved back";
+  set("eth_getBlockByNumber", {{"number", "0x3eb"}});
+  EXPECT_EQ(finalized_at(1003, 900), "f976") << "the head is not final";
+  set("eth_getBlockByNumber", nullptr);
+  EXPECT_EQ(finalized_at(2000, 900), "f1100");
+  EXPECT_EQ(finalized_at(2001, 4), "f1997");
+  EXPECT_EQ(calls_of("eth_getBlockByNumber"), 5) << "with F3 the tag is not needed";
+}
+
 TEST_F(lotus_chain, a_broken_connection_is_taken_up_again) {
   begin();
   listen();

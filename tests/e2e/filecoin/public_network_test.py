@@ -24,6 +24,22 @@ def deposits_go_on_after_a_receipt_is_forgotten(folder: pathlib.Path) -> None:
         laptop.await_deposit(52)  # sooner than finality, for which a laptop may never be on
 
 
+def a_copy_is_final_at_the_endpoints_finalized_tag(folder: pathlib.Path) -> None:
+    with laptop_in(folder) as laptop:
+        laptop.await_deposit(1)
+
+        def states() -> set[str]:
+            return {each["state"] for each in laptop.api.everything("/api/v1/deals")}
+        laptop.store()
+        laptop.until(lambda: states() == {"published"}, "the additions", HOUR, 5)
+        laptop.pass_time(HOUR)
+        check(states() == {"published"}, f"without a nearer tag the copies are {states()}")
+        laptop.set_backend(finalizedDepth=25)
+        laptop.until(lambda: states() == {"activated"}, "finality", 2 * HOUR, 30)
+        laptop.await_safe()
+        laptop.check_nobody_is_blamed()
+
+
 def a_withdrawal_without_a_receipt_is_not_deposited_again(folder: pathlib.Path) -> None:
     with laptop_in(folder, "5USDFC") as laptop:
         laptop.await_deposit(5)
@@ -162,7 +178,8 @@ def stray_sets_are_drained_and_ended(folder: pathlib.Path) -> None:
 
 
 if __name__ == "__main__":
-    run_tests([deposits_go_on_after_a_receipt_is_forgotten, a_withdrawal_without_a_receipt_is_not_deposited_again,
+    run_tests([a_copy_is_final_at_the_endpoints_finalized_tag,
+               deposits_go_on_after_a_receipt_is_forgotten, a_withdrawal_without_a_receipt_is_not_deposited_again,
                a_refused_deposit_is_no_funds_and_becomes_a_condition, dust_of_fil_is_no_gas, a_lagging_backend_delays_no_addition,
                a_stuck_backend_makes_no_provider_miss_a_proof, when_all_holders_fall_silent_the_repair_follows_finality,
                a_refused_addition_backs_off_and_goes_elsewhere, holders_without_an_address_are_replaced, stray_sets_are_drained_and_ended,
