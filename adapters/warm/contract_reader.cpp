@@ -3,6 +3,7 @@
 #include "adapters/chain/lotus_calls.hpp"
 #include "adapters/warm/contract_replies.hpp"
 #include "adapters/warm/piece_lister.hpp"
+#include "messages/support/log.hpp"
 #include "messages/types/warm_errors.hpp"
 #include "storage/ethereum/text.hpp"
 
@@ -333,8 +334,11 @@ result<std::vector<data_set>> contract_reader::read(const list_data_sets& reques
   std::vector<data_set> previous;
   for (int walk = 0; walk < max_set_walks; ++walk) {
     WEIR_TRY(auto sets, walk_data_sets(request.payer));
-    if (sets.size() < contract_page_size || std::ranges::equal(sets, previous, {}, &data_set::id, &data_set::id))
+    if (sets.size() < contract_page_size || std::ranges::equal(sets, previous, {}, &data_set::id, &data_set::id)) {
+      if (const auto unread = std::erase_if(sets, [](const data_set& set) { return set.id == 0; }))
+        spdlog::warn("warm storage: {} of the account's data sets have an unknown form, and are left out", unread);
       return sets;
+    }
     previous = std::move(sets);
   }
   return fail(errc::overloaded, "The payer's data sets changed while they were listed. Retry later.");
@@ -343,7 +347,7 @@ result<std::vector<data_set>> contract_reader::read(const list_data_sets& reques
 result<data_set_state> contract_reader::read(const get_data_set& request) {
   data_set_state state;
   WEIR_TRY(state.set, call(&contracts::view, "getDataSet(uint256)", {request.set}, decode_data_set, request.at));
-  if (state.set.rail == 0)
+  if (state.set.rail.zero())
     return fail(errc::not_found, "The data set is not on chain.", std::to_string(request.set));
   WEIR_TRY(state.live, call(&contracts::verifier, "dataSetLive(uint256)", {request.set}, only_flag, request.at));
   WEIR_TRY(const auto activation,
@@ -415,7 +419,7 @@ result<piece_page> contract_reader::read(const list_pieces& request) {
 result<set_balance> contract_reader::read(const get_set_balance& request) {
   WEIR_TRY(const auto found, call(&contracts::view, "getDataSet(uint256)", {request.set}, decode_set_balance));
   const auto leaves = call(&contracts::verifier, "getDataSetLeafCount(uint256)", {request.set}, only_number);
-  if (found.first == 0 || reverted_with(leaves, "DataSetNotLive()"))
+  if (found.first.zero() || reverted_with(leaves, "DataSetNotLive()"))
     return fail(errc::not_found, "The data set does not exist.", std::to_string(request.set));
   const auto rate = call(&contracts::payments, "getRail(uint256)", {found.first}, decode_rail_rate);
   if (!leaves || (!rate && !reverted_with(rate, "RailInactiveOrSettled(uint256)")))
@@ -451,8 +455,15 @@ result<std::vector<stored_set>> contract_reader::read(const list_stored_sets& re
   const metadata_entry source{"source", request.source};
   std::vector<stored_set> stored;
   std::size_t piece_count = 0;
+  std::vector<error> unread;
   for (const auto& set : sets) {
-    WEIR_TRY(auto entries, read(get_metadata{set.id}));
+    auto found = read(get_metadata{set.id});
+    if (!found && is_broken_getter(found.error())) {
+      spdlog::warn("warm storage: the metadata of data set {} cannot be read: {}", set.id, to_string(found.error()));
+      unread.push_back(found.error());
+      continue;
+    }
+    WEIR_TRY(auto entries, std::move(found));
     if (std::ranges::find(entries, source) == entries.end())
       continue;
     WEIR_TRY(auto provider, registry_entry(set.provider_id));
@@ -460,6 +471,8 @@ result<std::vector<stored_set>> contract_reader::read(const list_stored_sets& re
     piece_count += pieces.size();
     stored.push_back({set, std::move(entries), std::move(provider), std::move(pieces)});
   }
+  if (stored.empty() && !unread.empty()) // the getter may be broken for the caller's sets too
+    return unread.front();
   return stored;
 }
 

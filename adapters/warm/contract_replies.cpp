@@ -42,12 +42,22 @@ void apply_capability(provider_info& provider, std::string_view key, bytes_view 
 data_set read_data_set(const abi_reader& in, std::size_t first) {
   return {.id = in.u64(first + 12),
           .client_id = in.word(first + 7),
-          .rail = in.u64(first),
+          .rail = in.word(first),
           .provider_id = in.u64(first + 9),
           .payer = in.address(first + 3),
           .payee = in.address(first + 4),
           .provider_account = in.address(first + 5),
           .end = epoch_or_none(in.word(first + 8))};
+}
+
+/// Whether `read_data_set` finds ids of 64 bits, and addresses.
+bool is_readable_set(const abi_reader& in, std::size_t first) {
+  const auto fits = [&](std::size_t size) {
+    return
+        [&in, first, size](std::size_t member) { return in.word(first + member).significant_bytes().size() <= size; };
+  };
+  return std::ranges::all_of(std::array<std::size_t, 2>{9, 12}, fits(sizeof(std::uint64_t)))
+         && std::ranges::all_of(std::array<std::size_t, 3>{3, 4, 5}, fits(sizeof(eth_address::data)));
 }
 
 /// The verifier checks little more than the prefix, so this may not be a valid piece CID of version 2.
@@ -155,7 +165,7 @@ result<std::vector<data_set>> decode_data_sets(bytes_view reply) {
     return fail(errc::malformed, "The list of data sets has an unknown layout.");
   sets.reserve(in.size());
   for (std::size_t i = 0; i < in.size(); ++i)
-    sets.push_back(read_data_set(in, i * stride));
+    sets.push_back(is_readable_set(in, i * stride) ? read_data_set(in, i * stride) : data_set{});
   return if_valid(in, std::move(sets));
 }
 
@@ -207,9 +217,9 @@ result<piece_page> decode_piece_page(bytes_view reply, std::uint64_t first_id) {
   return page;
 }
 
-result<std::pair<std::uint64_t, set_balance>> decode_set_balance(bytes_view reply) {
+result<std::pair<uint256, set_balance>> decode_set_balance(bytes_view reply) {
   const abi_reader in{reply};
-  return if_valid(in, std::pair{in.u64(0), set_balance{in.amount(11), in.amount(10), {}, 0}});
+  return if_valid(in, std::pair{in.word(0), set_balance{in.amount(11), in.amount(10), {}, 0}});
 }
 
 result<token_amount> decode_rail_rate(bytes_view reply) {

@@ -40,7 +40,7 @@ result<allowance> decode_allowance(bytes_view reply);
 result<account> decode_account(bytes_view reply);
 /// `getDataSet`. The rail is 0 if the set does not exist.
 result<data_set> decode_data_set(bytes_view reply);
-/// `getClientDataSets`
+/// `getClientDataSets`. An entry that cannot be read keeps its place, with the id 0.
 result<std::vector<data_set>> decode_data_sets(bytes_view reply);
 /// `getAllDataSetMetadata`
 result<metadata> decode_metadata(bytes_view reply);
@@ -50,9 +50,9 @@ result<nonce_use> decode_nonce_use(bytes_view reply);
 result<cid> decode_piece_cid(bytes_view reply);
 /// `getActivePiecesByCursor`. The ids must ascend from `first_id`, so that paging ends.
 result<piece_page> decode_piece_page(bytes_view reply, std::uint64_t first_id);
-/// `getRail`
 /// The rail, the reserve and the pending fees in the reply of `getDataSet`. The rail of a deleted set is 0.
-result<std::pair<std::uint64_t, set_balance>> decode_set_balance(bytes_view reply);
+result<std::pair<uint256, set_balance>> decode_set_balance(bytes_view reply);
+/// `getRail`
 result<token_amount> decode_rail_rate(bytes_view reply);
 result<rail_state> decode_rail(bytes_view reply);
 

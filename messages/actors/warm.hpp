@@ -57,7 +57,7 @@ struct get_permit_terms {
 };
 /// All sets of the payer, including those of other programs, in pages of 100. At most 100,000.
 struct list_data_sets {
-  using response = std::vector<data_set>;
+  using response = std::vector<data_set>; ///< without those whose entry cannot be read
   eth_address payer;
 };
 /// errc::not_found for a set that never existed or was deleted.
@@ -106,7 +106,7 @@ struct get_scheduled_removals {
 };
 struct get_rail {
   using response = rail_state;
-  std::uint64_t rail = 0;
+  uint256 rail;
 };
 /// For recovery: the payer's live sets whose metadata has `source`, with their pieces. At most a million pieces.
 /// It does not read whether their providers are approved or endorsed.

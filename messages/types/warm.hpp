@@ -79,7 +79,8 @@ struct permit_terms {
 struct data_set {
   std::uint64_t id = 0;
   uint256 client_id; ///< the nonce that created the set
-  std::uint64_t rail = 0, provider_id = 0;
+  uint256 rail;      ///< a counter in Filecoin Pay V1, and a hash in V2
+  std::uint64_t provider_id = 0;
   eth_address payer, payee, provider_account;
   epoch end = no_epoch; ///< set once the set is terminated
 };

@@ -62,7 +62,7 @@ contract_call termination_call(const warm::contracts& at, std::uint64_t set) {
   return {at.service, abi_call("terminateService(uint256,bytes)", {set, abi_value::blob({})})};
 }
 
-contract_call settlement_call(const warm::contracts& at, std::uint64_t rail, epoch until) {
+contract_call settlement_call(const warm::contracts& at, const uint256& rail, epoch until) {
   return {at.payments, abi_call("settleRail(uint256,uint256)", {rail, static_cast<std::uint64_t>(until.value)})};
 }
 

@@ -31,6 +31,6 @@ contract_call termination_call(const warm::contracts& at, std::uint64_t set);
 
 /// Pays a rail up to `until`, which must not be in the future. Settling an ended rail to its end frees its locked
 /// funds.
-contract_call settlement_call(const warm::contracts& at, std::uint64_t rail, epoch until);
+contract_call settlement_call(const warm::contracts& at, const uint256& rail, epoch until);
 
 } // namespace weir::ethereum

@@ -237,7 +237,7 @@ private:
     if (op == "giveNotice")
       return show(eth::termination_call(at(), c.number("set")));
     if (op == "settle")
-      return show(eth::settlement_call(at(), c.number("rail"), c.at()));
+      return show(eth::settlement_call(at(), c.word("rail"), c.at()));
     return {};
   }
 
@@ -272,7 +272,7 @@ private:
     if (op == "removals")
       return show(ask(warm::get_scheduled_removals{set}));
     if (op == "rail")
-      return show(ask(warm::get_rail{c.number("rail")}));
+      return show(ask(warm::get_rail{c.word("rail")}));
     if (op == "stored")
       return show(ask(warm::list_stored_sets{c.account("payer")}));
     return {};

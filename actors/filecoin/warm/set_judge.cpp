@@ -168,6 +168,8 @@ private:
     const auto limit = std::max<epoch_delta>(3 * seen_.period, epochs_per_day);
     if (d_.written_off || seen_.now - d_.warm.covered_from < limit)
       return {};
+    if (!is_unpaid_)
+      WEIR_CHECK(count_lost_copy(state_, d_, seen_.now, t_));
     return write_off(
         {errc::chain_error, "Provider " + filecoin::to_text(d_.provider) + " has never proven this copy."});
   }
@@ -349,7 +351,7 @@ result<transaction_builder> judge_set(const records::reader& state, const set_ob
   if (seen.is_final)
     after.data_set = seen.data_set;
   if (const auto& listing = seen.listing) {
-    after.rail = listing->rail;
+    after.rail = listing->rail.u64().value_or(0);
     after.end = listing->end;
     after.pieces = listing->pieces.size();
     if (!listing->pieces.empty()) // restored and recovered records have not counted them all
@@ -367,6 +369,7 @@ result<transaction_builder> judge_set(const records::reader& state, const set_ob
   WEIR_TRY(const auto at, state.find<provider>(after.provider));
   if (at && before.value.is_open() && after.end != no_epoch && after.end > seen.now && !is_in_debt) {
     auto avoided = at->value;
+    avoided.deals_failed = recent_failures(avoided, seen.now) + 1;
     avoided.avoid_until = seen.now + avoid_after_notice;
     avoided.problem = {errc::deal_rejected, "The provider has terminated a data set."};
     t.update(*at, avoided);

@@ -23,7 +23,7 @@ struct landing {
 
 /// What a complete reading of a set adds.
 struct set_listing {
-  std::uint64_t rail = 0;
+  uint256 rail;
   epoch end = no_epoch;
   bool is_end_pending = false;         ///< the head shows an end, which a reorganization can still take back
   epoch activation = no_epoch;         ///< proving period 0 starts after it

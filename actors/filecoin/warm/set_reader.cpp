@@ -149,7 +149,7 @@ private:
 
   task<nothing> read_listing() {
     set_listing listing;
-    listing.rail = q_.set.rail;
+    listing.rail = uint256::of(q_.set.rail); // the service forgets the rail when the set is deleted
     listing.end = q_.set.end;
     listing.proven_at = q_.set.proven_at;
     listing.unproven_since = q_.set.unproven_since;
@@ -174,8 +174,8 @@ private:
     }
     WEIR_AWAIT_CHECK(confirm_losses(&listing));
     if (listing.end != no_epoch && listing.end <= q_.finalized) {
-      listing.is_settled = listing.rail == 0;
-      if (listing.rail != 0) {
+      listing.is_settled = listing.rail.zero();
+      if (!listing.is_settled) {
         WEIR_AWAIT(const auto rail, call(get_rail{listing.rail}));
         listing.is_settled = !rail.open;
       }

@@ -162,8 +162,14 @@ private:
       WEIR_CO_TRY(const auto known, newest()->find<set_record>(word_text(listed.client_id)));
       if (known || foreign_.contains(listed.id) || listed.end != no_epoch)
         continue;
-      WEIR_AWAIT(const auto entries, call(get_metadata{listed.id}));
-      WEIR_AWAIT_CHECK(adopt_set(listed, entries, account->value));
+      WEIR_AWAIT_RESULT(const auto entries, call(get_metadata{listed.id}));
+      if (entries) {
+        WEIR_AWAIT_CHECK(adopt_set(listed, *entries, account->value));
+      } else if (is_broken_getter(entries.error())) {
+        spdlog::warn("the metadata of data set {} cannot be read: {}", listed.id, to_string(entries.error()));
+      } else {
+        co_return entries.error();
+      }
     }
     mark_at(discovery_item, current_epoch() + epochs_per_day);
     co_return nothing{};
@@ -346,7 +352,7 @@ private:
     if (known.requested_at != no_epoch && seen->now - known.requested_at < request_interval)
       co_return nothing{};
     known.requested_at = seen->now;
-    auto request = is_ending             ? settle(set.value)
+    auto request = is_ending ? settle(set.value, seen->listing ? seen->listing->rail : uint256::of(set.value.rail))
                    : set.value.is_open() ? remove(set.value, surplus)
                                          : terminate(*ending.permit, set.value);
     WEIR_AWAIT_RESULT(const auto sent, std::move(request));
@@ -453,10 +459,10 @@ private:
   }
 
   /// One message may not reach the end of the rail, so each day has its own.
-  task<nothing> settle(set_record set) const {
+  task<nothing> settle(set_record set, uint256 rail) const {
     WEIR_AWAIT(const auto at, contracts_with(contract_parts::payments));
     const auto id = "warm-settle-" + set.id + "-" + std::to_string(current_epoch().value / epochs_per_day);
-    WEIR_AWAIT_CHECK(send(id, "warm-settle", set.payer, ethereum::settlement_call(at, set.rail, set.end)));
+    WEIR_AWAIT_CHECK(send(id, "warm-settle", set.payer, ethereum::settlement_call(at, rail, set.end)));
     co_return nothing{};
   }
 

@@ -3,6 +3,7 @@
 #include "actors/model/checks/failed_ranges.hpp"
 #include "actors/model/checks/holder_failures.hpp"
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/provider_record.hpp"
 #include "actors/model/deals/repair_rule.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "actors/model/warm/copies.hpp"
@@ -66,6 +67,14 @@ void apply_retrieval(deal& d, const check_result& found, bool others_answered, c
   d.check_problem = outcome;
 }
 
+/// What a round has shown of one provider.
+struct provider_results {
+  bool has_passed = false;
+  bool has_failed_alone = false; ///< while other providers answered
+  std::vector<deal> failed;      ///< as they were before the round
+  std::vector<deal> lost;        ///< written off for missing proofs or failed checks
+};
+
 /// Builds the transaction of one round. `deals` holds every deal of the piece and is changed in place.
 struct health_update {
   const records::reader& state;
@@ -74,6 +83,7 @@ struct health_update {
   std::vector<deal> deals;
   transaction_builder made;
   bool is_approved = false; ///< the operator has asked for another round of replacements
+  std::map<address, provider_results> providers{};
 
   const check_result* result_of(const deal& d) const {
     auto found = round.results.find(d.uuid);
@@ -93,13 +103,6 @@ struct health_update {
            });
   }
 
-  /// What the round has shown of one provider.
-  struct provider_results {
-    bool has_passed = false;
-    bool has_failed_alone = false; ///< while other providers answered
-    std::vector<deal> failed;      ///< as they were before the round
-  };
-
   status update_provider(const address& id, const provider_results& found) {
     WEIR_TRY(auto before, state.find<provider>(id));
     if (!before)
@@ -115,13 +118,14 @@ struct health_update {
     }
     for (const auto& d : found.failed)
       count_holder_failure(after, d);
+    for (const auto& d : found.lost)
+      count_lost_copy(after, d, round.now);
     if (records::encode(after) != records::encode(before->value))
       made.update(*before, after);
     return {};
   }
 
-  status apply_results() {
-    std::map<address, provider_results> providers;
+  void apply_results() {
     for (auto& d : deals) {
       const auto* r = result_of(d);
       if (r && r->faulty && *r->faulty != (d.faulty_since != no_epoch))
@@ -142,6 +146,9 @@ struct health_update {
         of_provider.failed.push_back(d);
       apply_retrieval(d, *r, counted, round);
     }
+  }
+
+  status update_providers() {
     for (const auto& [id, found] : providers)
       WEIR_CHECK(update_provider(id, found));
     return {};
@@ -228,15 +235,18 @@ struct health_update {
   }
 
   /// Writes the deal off if the rules allow it. Returns the alert, which says what was decided.
-  problem decide(deal& d, const problem& defect) const {
+  problem decide(deal& d, const problem& defect) {
     if (const auto obstacle = d.written_off ? problem{} : obstacle_to_replacing(d); !obstacle.message.empty())
       return {obstacle.any() ? obstacle.code : defect.code, defect.message + " " + obstacle.message};
-    if (!std::exchange(d.written_off, true) && d.same_operator_as.empty())
+    if (!std::exchange(d.written_off, true) && d.same_operator_as.empty()) {
       d.written_off_at = round.now;
+      if ((fails_for_long(d) || faulty_for_long(d)) && !d.warm.unpaid)
+        providers[d.provider].lost.push_back(d);
+    }
     return {defect.code, defect.message + " The deal no longer counts as a copy."};
   }
 
-  void evaluate(deal& d) const {
+  void evaluate(deal& d) {
     if (auto defect = defect_of(d); defect.any()) {
       d.alert = decide(d, defect);
     } else if (!d.written_off || (!d.check_problem.any() && d.faulty_since == no_epoch)) {
@@ -341,7 +351,7 @@ result<transaction_builder> record_checks(const records::reader& state, const ch
                                           const copy_check_options& options) {
   WEIR_TRY(auto deals, deals_of_piece(state, round.piece));
   health_update update{state, round, options, std::move(deals), {}};
-  WEIR_CHECK(update.apply_results());
+  update.apply_results();
   WEIR_CHECK(update.mark_shared_operators());
   for (auto& d : update.deals) {
     if (!is_checked_copy(d))
@@ -350,6 +360,7 @@ result<transaction_builder> record_checks(const records::reader& state, const ch
       update.evaluate(d);
     WEIR_CHECK(update.write(d));
   }
+  WEIR_CHECK(update.update_providers());
   return std::move(update.made);
 }
 
@@ -373,6 +384,7 @@ result<transaction_builder> approve_replacements(const records::reader& state, c
                 "Nothing of the piece waits for an approval: neither its padding nor the replacement of a copy. "
                 "`weir piece show` lists its problem and its deals.",
                 piece_id.text());
+  WEIR_CHECK(update.update_providers());
   return std::move(update.made);
 }
 

@@ -108,16 +108,20 @@ void pause_provider(provider& p, const problem& why, epoch until, epoch now) {
   p.avoid_until = std::max(p.avoid_until, until);
 }
 
+void count_failure(provider& p, const deal& failed, epoch now) {
+  p.deals_failed = recent_failures(p, now);
+  if (p.deals_failed == 0 || !is_same_incident(p, failed, now)) {
+    ++p.deals_failed;
+    p.incident_at = now;
+  }
+}
+
 /// Each failure starts the ban again, so that the deal's replacement goes elsewhere. Only a new incident doubles it.
 void blame(provider& p, const deal& ended, const deal_policy& policy, epoch now) {
   if (asks_to_wait(ended.problem.message))
     return pause_provider(p, ended.problem, now + policy.avoid_busy, now);
   p.problem = ended.problem;
-  p.deals_failed = recent_failures(p, now);
-  if (p.deals_failed == 0 || !is_same_incident(p, ended, now)) {
-    ++p.deals_failed;
-    p.incident_at = now;
-  }
+  count_failure(p, ended, now);
   p.avoid_until = now + avoid_time(p.deals_failed, policy);
   p.refused_at = now;
 }
@@ -167,6 +171,15 @@ status blame_provider(const records::reader& state, const deal& before, const de
     else if (at_fault)
       pause_provider(p, ended.problem, now + pause_for_own_cause(ended, deals, policy), now);
   });
+}
+
+void count_lost_copy(provider& holder, const deal& lost, epoch now) {
+  count_failure(holder, lost, now);
+  holder.avoid_until = std::max(holder.avoid_until, now); // no ban, but failures fade from this epoch on
+}
+
+status count_lost_copy(const records::reader& state, const deal& lost, epoch now, transaction_builder& t) {
+  return change_provider(state, lost.provider, t, [&](provider& holder) { count_lost_copy(holder, lost, now); });
 }
 
 std::string remedy_for(const deal& ended, epoch now) {

@@ -16,6 +16,12 @@ status credit_provider(const records::reader& state, const address& id, epoch no
 status blame_provider(const records::reader& state, const deal& before, const deal& ended, const deal_policy& policy,
                       epoch now, transaction_builder& t);
 
+/// Counts a failure for a copy that was written off through the provider's fault. The copies of one incident count
+/// once.
+void count_lost_copy(provider& holder, const deal& lost, epoch now);
+/// The same in a transaction, for the provider that holds `lost`.
+status count_lost_copy(const records::reader& state, const deal& lost, epoch now, transaction_builder& t);
+
 /// What to append to the provider's words if a setting of this node may have ended the deal; otherwise empty.
 std::string remedy_for(const deal& ended, epoch now);
 

@@ -148,7 +148,7 @@ struct set_record {
   bool indexed = false;
   epoch created_at = no_epoch;
   std::uint64_t data_set = 0;       ///< the chain's id, once it is final
-  std::uint64_t rail = 0;           ///< that pays for it
+  std::uint64_t rail = 0;           ///< that pays for it; 0 if its id has more than 64 bits
   std::uint64_t intents = 0;        ///< counts the copies made for it, so that a new one conflicts with closing it
   std::uint64_t pieces = 0;         ///< on chain
   std::uint64_t unknown_pieces = 0; ///< those without a deal, as after a restore. They are never removed.

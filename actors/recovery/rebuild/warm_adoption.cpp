@@ -25,7 +25,7 @@ warm::set_record record_of_warm_set(const warm_adoption& c, const warm::stored_s
   made.indexed = metadata_value(listed, warm::indexing_key).has_value();
   made.created_at = c.chain.head;
   made.data_set = listed.set.id;
-  made.rail = listed.set.rail;
+  made.rail = listed.set.rail.u64().value_or(0);
   return made;
 }
 

@@ -268,10 +268,11 @@ warm_network::configure(std::string_view name, const std::vector<std::pair<std::
 
 result<warm_network::owner_messages> warm_network::upgrade(const json::value& changes) const {
   for (const auto& [key, value] : changes.members)
-    if ((key != "contracts" && key != "version" && key != "tibPrice" && key != "setPrice") || !value.is_string()
-        || value.text.size() > max_version_size)
+    if ((key != "contracts" && key != "version" && key != "tibPrice" && key != "setPrice" && key != "railIds")
+        || !value.is_string() || value.text.size() > max_version_size)
       return fail(errc::invalid_argument,
-                  "An upgrade takes the short strings `contracts`, `version`, `tibPrice` and `setPrice`.", key);
+                  "An upgrade takes the short strings `contracts`, `version`, `tibPrice`, `setPrice` and `railIds`.",
+                  key);
   const auto& service = contracts::addresses().service;
   owner_messages messages;
   auto version = state().version;
@@ -284,6 +285,11 @@ result<warm_network::owner_messages> warm_network::upgrade(const json::value& ch
                   contracts::release_names);
     prices = release->prices;
     messages.push_back(contract_message(service, "devnetInstallRelease(string)", {ethereum::abi_value::text(version)}));
+  }
+  if (changes.has("railIds")) {
+    if (changes["railIds"].text != "wide")
+      return fail(errc::invalid_argument, "`railIds` can only be `wide`.", changes["railIds"].text);
+    messages.push_back(contract_message(service, "devnetWidenRailIds()", {}));
   }
   WEIR_TRY(const auto per_tib, upgraded_price(changes["tibPrice"], prices.per_tib_month));
   WEIR_TRY(const auto per_set, upgraded_price(changes["setPrice"], prices.per_set_month));

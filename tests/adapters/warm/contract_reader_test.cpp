@@ -105,10 +105,10 @@ TEST_F(warm_reader, looks_up_the_view_contract_again_after_it_fails) {
 TEST_F(warm_reader, takes_only_the_expected_revert_for_an_answer) {
   for (const int code : {3, 11}) { // 11 also means "actor not found"
     reverts("getRail(uint256)", "RailInactiveOrSettled(uint256)", code);
-    EXPECT_FALSE(reader.read(get_rail{1})->open);
+    EXPECT_FALSE(reader.read(get_rail{uint256::of(1)})->open);
   }
   reverts("getRail(uint256)", "Other()");
-  EXPECT_EQ(reader.read(get_rail{1}).error().code, errc::precondition);
+  EXPECT_EQ(reader.read(get_rail{uint256::of(1)}).error().code, errc::precondition);
 
   returns("pieceLive(uint256,uint256)", {1});
   returns("getPieceCid(uint256,uint256)", {abi_value::tuple({abi_value::blob(piece.data())})});
@@ -140,6 +140,48 @@ TEST_F(warm_reader, lists_a_set_that_a_deletion_moves_to_an_earlier_page) {
   const auto sets = reader.read(list_data_sets{});
   ASSERT_TRUE(sets) << to_string(sets.error());
   EXPECT_TRUE(std::ranges::equal(*sets, ids, {}, &data_set::id));
+}
+
+TEST_F(warm_reader, lists_a_set_whose_rail_is_a_hash_and_leaves_out_one_that_it_cannot_read) {
+  abi_values hashed(13, std::uint64_t{0});
+  hashed[0] = uint256::max();
+  hashed[12] = std::uint64_t{2};
+  auto unknown = hashed;
+  unknown[12] = uint256::max();
+  returns("getClientDataSets(address,uint256,uint256)",
+          {abi_value::array({abi_value::tuple(unknown), set_entry(1), abi_value::tuple(hashed)})});
+  const auto sets = reader.read(list_data_sets{});
+  ASSERT_TRUE(sets) << to_string(sets.error());
+  ASSERT_TRUE(std::ranges::equal(*sets, std::array{1U, 2U}, {}, &data_set::id));
+  EXPECT_EQ(sets->back().rail, uint256::max());
+
+  computes("getRail(uint256)", [](const abi_reader& in) {
+    EXPECT_EQ(in.word(0), uint256::max());
+    return abi_values(12, std::uint64_t{0});
+  });
+  EXPECT_TRUE(reader.read(get_rail{sets->back().rail})->open);
+}
+
+TEST_F(warm_reader, a_set_without_readable_metadata_stops_a_recovery_only_if_no_own_set_is_found) {
+  const auto texts = [](std::string_view only) { return abi_value::array({abi_value::text(only)}); };
+  const auto none = abi_value::array({});
+  const auto identity = abi_value::tuple({eth_address{}, eth_address{}, abi_value::text("a"), abi_value::text(""), 1});
+  returns("getProviderWithProduct(uint256,uint8)",
+          {abi_value::tuple({1, identity, abi_value::tuple({uint256{}, none, 1}), none})});
+  returns("getScheduledRemovals(uint256)", {none});
+  returns("getDataSetLeafCount(uint256)", {uint256{}});
+  returns("getNextPieceId(uint256)", {uint256{}});
+  returns("getActivePiecesByCursor(uint256,uint256,uint256)", {none, none, uint256{}});
+  computes("getAllDataSetMetadata(uint256)", [&](const abi_reader& in) {
+    return in.u64(0) == 2 ? abi_values{texts("source"), texts("weir")} : abi_values{};
+  });
+  returns("getClientDataSets(address,uint256,uint256)", {abi_value::array({set_entry(1), set_entry(2)})});
+  const auto found = reader.read(list_stored_sets{});
+  ASSERT_TRUE(found) << to_string(found.error());
+  EXPECT_TRUE(found->size() == 1 && found->front().set.id == 2);
+
+  returns("getClientDataSets(address,uint256,uint256)", {abi_value::array({set_entry(1)})});
+  EXPECT_EQ(reader.read(list_stored_sets{}).error().code, errc::protocol);
 }
 
 TEST_F(warm_reader, refuses_a_page_of_pieces_that_does_not_advance) {

@@ -21,6 +21,7 @@ from support.warm.site import DAY, PERIOD, WARM, Site, funded_site
 def names_come_back_and_nothing_is_rented_twice(folder: pathlib.Path) -> None:
     with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
         site = funded_site(cluster)
+        site.net.upgrade(railIds="wide")
         kept = site.add("kept")
         site.await_safe(kept)
         words, holders = seed_words(site.api), {(copy["provider"], copy["warm"]["pieceId"]) for copy in site.copies(kept)}

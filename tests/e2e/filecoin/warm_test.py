@@ -66,14 +66,22 @@ def a_silent_and_a_terminating_provider_are_replaced(folder: pathlib.Path) -> No
 
         def holders() -> set[str]:
             return {site.holder(copy) for copy in site.copies(content)}
+
+        def failing() -> set[str]:
+            ranked = site.api.get("/api/v1/provider-metrics")["providers"]
+            names = {each["id"]: each["name"] for each in site.api.everything("/api/v1/providers")}
+            return {names[each["id"]] for each in ranked if float(each["metrics"]["success_rate"]) < 1}
+        check(not failing(), f"{failing()}")
         site.net.set(silent, silent="on")
         site.until(lambda: site.content(content)["verdict"] == "at-risk", "the missing proof", PERIOD // 4)
         site.until(lambda: any(deal["writtenOff"] for deal in site.content(content)["deals"]), "the write-off", DAY // 2)
+        check(failing() == {silent}, f"a lost copy lowers the success rate of {failing()}")
         site.await_safe(content)
         check(len(holders()) == 2 and silent not in holders(), f"the holders are {holders()}")
 
         site.net.set(leaving, terminate="all")
         site.until(lambda: len(holders()) == 2 and leaving not in holders(), "the second replacement")
+        check(leaving in failing(), f"a termination lowers the success rate of {failing()}")
         site.await_safe(content)
         check(site.read_from_provider(content) == data_of("kept"), "the content differs")
         site.until(lambda: {provider for provider, _ in site.rented()} == holders(), "the end of the silent set", PERIOD)
@@ -82,6 +90,7 @@ def a_silent_and_a_terminating_provider_are_replaced(folder: pathlib.Path) -> No
 
 def the_set_of_a_vanished_provider_is_ended_and_its_funds_are_freed(folder: pathlib.Path) -> None:
     with warm_site(folder) as site:
+        site.net.upgrade(railIds="wide")  # the node settles such a rail itself, although its record cannot hold the id
         content = site.add("left")
         site.await_safe(content)
         site.net.set(site.holder(site.copies(content)[0]), offline="on", silent="on")

@@ -81,7 +81,7 @@ abi_values settlement_values(const settlement& done) {
 }
 
 abi_values settle_without_validation(frame& f, const abi_reader& in) {
-  const auto id = number_at(in, 0);
+  const auto id = rail_at(f, in, 0);
   const auto rail = active_rail(f, id);
   if (rail.end == 0)
     revert_with("RailNotTerminated(uint256)", {id});
@@ -101,7 +101,7 @@ abi_values rails_of_payer(frame& f, const abi_reader& in) {
   abi_values page;
   for (auto id : page_of(ids, number_at(in, 2), number_at(in, 3))) {
     const auto end = active_rail(f, id).end;
-    page.push_back(abi_value::tuple({id, abi_value::boolean(end != 0), end}));
+    page.push_back(abi_value::tuple({shown_rail_id(f, id), abi_value::boolean(end != 0), end}));
   }
   return {abi_value::array(page), page.empty() ? ids.size() : number_at(in, 2) + page.size(), ids.size()};
 }
@@ -126,7 +126,7 @@ void add_pay_getters(method_table& table) {
                       word_of(a.rate_usage),          word_of(a.lockup_usage),   a.max_lockup_period};
   });
   table.add("getRail(uint256)", [](frame& f, const abi_reader& in) {
-    const auto& r = active_rail(f, number_at(in, 0));
+    const auto& r = active_rail(f, rail_at(f, in, 0));
     const auto& service = addresses().service;
     return abi_values{
         addresses().token,       r.from,          r.to,  service,   service, word_of(r.rate), r.lockup_period,
@@ -175,7 +175,7 @@ method_table pay_methods() {
     return withdraw_funds(f, nonzero_address(in.address(1), "to"), in.amount(2));
   });
   table.add("settleRail(uint256,uint256)", [](frame& f, const abi_reader& in) {
-    return settlement_values(settle_rail(f, number_at(in, 0), number_at(in, 1)));
+    return settlement_values(settle_rail(f, rail_at(f, in, 0), number_at(in, 1)));
   });
   table.add("settleTerminatedRailWithoutValidation(uint256)", settle_without_validation);
   return table;

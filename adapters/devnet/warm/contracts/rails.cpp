@@ -1,5 +1,7 @@
 #include "adapters/devnet/warm/contracts/rails.hpp"
 
+#include "storage/ethereum/keccak.hpp"
+
 #include <algorithm>
 
 namespace weir::devnet::contracts {
@@ -123,6 +125,21 @@ pay_account& settle_account(frame& f, const eth_address& owner) {
   account.lockup = account.lockup + rent_of(account.lockup_rate, until - account.settled_at);
   account.settled_at = until;
   return account;
+}
+
+uint256 shown_rail_id(const frame& f, std::uint64_t id) {
+  auto shown = uint256::of(id);
+  if (id >= f.state->first_wide_rail)
+    std::ranges::copy(bytes_view{ethereum::keccak_256(shown.data).data}.first(24), shown.data.begin());
+  return shown;
+}
+
+std::uint64_t rail_at(const frame& f, const abi_reader& in, std::size_t index) {
+  const auto given = in.word(index);
+  auto number = given;
+  std::ranges::fill(std::span{number.data}.first(24), 0);
+  const auto id = number.u64().value_or(0);
+  return shown_rail_id(f, id) == given ? id : 0;
 }
 
 const payment_rail& active_rail(const frame& f, std::uint64_t id) {

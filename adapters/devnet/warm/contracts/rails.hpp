@@ -13,6 +13,11 @@ account_forecast forecast(const pay_account& account, std::uint64_t now);
 /// Locks the rent up to now, as far as the funds reach. Reverts if more is locked than the account has.
 pay_account& settle_account(frame& f, const eth_address& owner);
 
+/// The id that callers see. As in Filecoin Pay V2 a wide one has 256 bits, of which the last 64 are the rail's number.
+uint256 shown_rail_id(const frame& f, std::uint64_t id);
+/// The rail that an argument names; one that does not exist for any other word.
+std::uint64_t rail_at(const frame& f, const abi_reader& in, std::size_t index);
+
 /// Reverts if the rail does not exist or is finalized.
 const payment_rail& active_rail(const frame& f, std::uint64_t id);
 

@@ -1,5 +1,6 @@
 // The service contract and its view contract. The methods named `devnet…` exist only here, for the owner.
 #include "adapters/devnet/warm/contracts/data_sets.hpp"
+#include "adapters/devnet/warm/contracts/rails.hpp"
 
 #include <algorithm>
 
@@ -72,6 +73,12 @@ void add_owner_methods(method_table& table) {
   table.add("devnetSetSilent(uint256,bool)", set_provider_silent);
   table.add("devnetUpgrade(string,uint256,uint256)", upgrade_service);
   table.add("devnetInstallRelease(string)", switch_release);
+  table.add("devnetWidenRailIds()", [](frame& f, const abi_reader&) {
+    require_owner(f);
+    auto& state = f.state.edit();
+    state.first_wide_rail = std::min(state.first_wide_rail, state.next_rail);
+    return abi_values{};
+  });
   table.add("devnetSkipPieceIds(uint256,uint256)", skip_piece_ids);
 }
 
@@ -80,8 +87,8 @@ abi_value data_set_info(const frame& f, const uint256& id) {
   const auto& set = row_of(f.state->sets, id.u64().value_or(0));
   const auto& provider = row_of(f.state->providers, set.provider);
   const uint256 none;
-  return abi_value::tuple({set.rail, none, none, set.payer, provider.payee, provider.account, none, set.client_id,
-                           set.end, set.provider, word_of(set.pending_fees), word_of(set.reserve), id});
+  return abi_value::tuple({shown_rail_id(f, set.rail), none, none, set.payer, provider.payee, provider.account, none,
+                           set.client_id, set.end, set.provider, word_of(set.pending_fees), word_of(set.reserve), id});
 }
 
 std::vector<std::uint64_t> payer_set_ids(const frame& f, const abi_reader& in, bool paged) {

@@ -119,6 +119,7 @@ struct contract_state {
   std::map<address_pair, operator_approval> approvals; ///< by payer and operator
   std::map<std::uint64_t, payment_rail> rails;
   std::uint64_t next_rail = 1;
+  std::uint64_t first_wide_rail = UINT64_MAX; ///< this one and later ones show an id of 256 bits
 
   std::map<std::uint64_t, registered_provider> providers;
   std::vector<std::uint64_t> approved, endorsed;
