@@ -913,10 +913,10 @@ interface ProvidersApi @0xc21a989743a16c41 {
   # Name, suspend or resume a provider. For the operator, and for the user who has claimed the provider.
   # `providers.profile.change`. For a user and the operator.
   challenge @3 (request :ProvidersChallengeRequest) -> ProvidersChallengeResult;
-  # Get the message that a provider's worker key must sign for your claim.
+  # Get the message that a provider's key must sign for your claim.
   # `providers.challenge`. For a user and the operator.
   claim @4 (request :ProvidersClaimRequest) -> ProviderProfile;
-  # Claim a provider that you operate.
+  # Claim a provider that you operate. A warm provider signs with its account in the registry, as for `personal_sign`.
   # `providers.claim`. For a user and the operator.
   lookup @5 (request :ProvidersLookupRequest) -> ProviderLookup;
   # List the providers that meet criteria, with their metrics.
@@ -5394,6 +5394,7 @@ struct Provider @0x99509e9df0c6c2a7 {
   refusedAt @40 :Int64 = -1;
   failures @41 :UInt64;
   failing @42 :Bool;
+  rent @43 :Text; # The price of a warm provider, in attoUSDFC per TiB and month. The contracts set it.
 }
 
 struct ProviderLookup @0x952712d95ed0726a {
@@ -5476,6 +5477,7 @@ struct ProviderWithSelections @0xb6a8e018bffb40bb {
   refusedAt @41 :Int64 = -1;
   failures @42 :UInt64;
   failing @43 :Bool;
+  rent @44 :Text; # The price of a warm provider, in attoUSDFC per TiB and month. The contracts set it.
 }
 
 struct ProvidersChallengeRequest @0xf5bedde23249cc46 {

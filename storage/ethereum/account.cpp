@@ -52,6 +52,11 @@ result<ecdsa_signature> ecdsa_signature::from_bytes(bytes_view data) {
   return ecdsa_signature{*uint256::from_bytes(data.first(32)), *uint256::from_bytes(data.subspan(32, 32)), parity};
 }
 
+uint256 personal_digest(bytes_view message) {
+  const auto prefix = "\x19" + ("Ethereum Signed Message:\n" + std::to_string(message.size()));
+  return keccak_256(as_bytes(prefix + std::string{as_text(message)}));
+}
+
 ecdsa_signature sign_digest(const filecoin::secret_key& key, const uint256& digest) {
   return *ecdsa_signature::from_bytes(key.sign_digest(digest.data).data);
 }

@@ -26,6 +26,9 @@ struct ecdsa_signature {
   friend bool operator==(const ecdsa_signature&, const ecdsa_signature&) = default;
 };
 
+/// What a wallet signs for `personal_sign` (EIP-191).
+uint256 personal_digest(bytes_view message);
+
 /// Deterministic (RFC 6979), with the low s.
 ecdsa_signature sign_digest(const filecoin::secret_key& key, const uint256& digest);
 /// errc::signature for an invalid signature or a high s. A signature of another digest gives another address.

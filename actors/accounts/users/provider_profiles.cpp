@@ -7,6 +7,7 @@
 #include "actors/store/content/changes.hpp"
 #include "messages/actors/signing.hpp"
 #include "messages/types/text.hpp"
+#include "storage/ethereum/account.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/filecoin/keys.hpp"
 #include "storage/filecoin/provider_filter.hpp"
@@ -43,9 +44,14 @@ task<profile_view> commit_profile(const request_context& c, const address& id,
   });
 }
 
+bool is_warm_id(const address& id) {
+  return !id.empty() && id.kind() == address::protocol::delegated;
+}
+
 task<profile_view> change_profile(const request_context& c, const change_provider_profile& q) {
-  if (q.id.empty() || q.id.kind() != address::protocol::id)
-    return fail(errc::invalid_argument, "`addr` must be a provider id, such as f01234.");
+  if (!is_warm_id(q.id) && (q.id.empty() || q.id.kind() != address::protocol::id))
+    return fail(errc::invalid_argument,
+                "`addr` must be a provider id, such as f01234, or a warm provider's f410 address.");
   return commit_profile(c, q.id, [who = c.who, q](provider_profile& profile) -> status {
     if (!who.sees(profile.owner))
       return fail(errc::forbidden, "Only the operator and the user who has claimed the provider may change it.");
@@ -71,12 +77,23 @@ task<challenge_view> claim_challenge(const request_context& c, const get_claim_c
       });
 }
 
-task<profile_view> verify_claim(const request_context& c, const claim_provider& q) {
+/// The id of a warm provider is the address of its account in the registry.
+status check_warm_claim(const records::reader& state, const claim_provider& q, bytes_view challenge) {
+  WEIR_TRY(const auto known, state.find<provider>(q.id));
+  if (!known)
+    return no_such("provider", filecoin::to_text(q.id));
+  WEIR_TRY(const auto signature, ethereum::ecdsa_signature::from_bytes(q.signature.data));
+  WEIR_TRY(const auto signer, ethereum::recover_signer(ethereum::personal_digest(challenge), signature));
+  if (signer.to_filecoin() != q.id)
+    return fail(errc::signature, "The signature is not that of the provider's account over your challenge.");
+  return {};
+}
+
+task<nothing> check_miner_claim(const request_context& c, const claim_provider& q, const challenge_view& challenge) {
   const auto& chain = account_service::of(c).parts.chain;
   if (!chain)
     co_return fail(errc::no_network, "A claim is checked on the chain. Start the node with --chain or --devnet.");
   WEIR_CO_TRY(const auto signature, filecoin::signature_from_bytes(q.signature.data));
-  WEIR_AWAIT(const auto challenge, claim_challenge(c, {{q.id}}));
   const verifying_chain_actor verifier = chain;
   WEIR_AWAIT(const auto miner, c.ask(provider_timeout, chain, chain::get_miner{q.id}));
   WEIR_AWAIT(const auto key, c.ask(provider_timeout, verifier, chain::get_account_key{miner.worker}));
@@ -89,6 +106,16 @@ task<profile_view> verify_claim(const request_context& c, const claim_provider& 
   }
   if (!valid)
     co_return fail(errc::signature, "The signature is not that of the provider's worker key over your challenge.");
+  co_return nothing{};
+}
+
+task<profile_view> verify_claim(const request_context& c, const claim_provider& q) {
+  WEIR_AWAIT(const auto challenge, claim_challenge(c, {{q.id}}));
+  if (is_warm_id(q.id)) {
+    WEIR_CO_CHECK(check_warm_claim(*c.newest(), q, challenge.message.data));
+  } else {
+    WEIR_AWAIT_CHECK(check_miner_claim(c, q, challenge));
+  }
   WEIR_AWAIT(auto claimed, commit_profile(c, q.id, [&](provider_profile& profile) {
                profile.owner = c.who.owner;
                profile.name = q.name.empty() ? profile.name : q.name;

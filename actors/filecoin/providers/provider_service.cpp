@@ -5,6 +5,7 @@
 #include "actors/model/providers/bans.hpp"
 #include "actors/model/providers/domains.hpp"
 #include "actors/model/providers/operators.hpp"
+#include "actors/model/warm/costs.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -90,6 +91,15 @@ task<retrieval_server> commit_server_heartbeat(const request_context& c, const r
 
 } // namespace
 
+result<provider_view> provider_view::of(const records::reader& r, const provider& record, const address& operator_id) {
+  provider_view view{record, operator_id, provider_host(record), provider_domain(record)};
+  if (record.is_warm()) {
+    WEIR_TRY(const auto prices, warm::recorded_prices(r));
+    view.rent = prices.transform([](const warm::price_list& list) { return list.per_tib_month; });
+  }
+  return view;
+}
+
 result<std::vector<provider>> all_providers(const records::reader& r) {
   std::vector<provider> all;
   WEIR_CHECK(r.each<provider>([&](stored<provider> p) { all.push_back(std::move(p.value)); }));
@@ -101,7 +111,7 @@ result<provider_view> find_provider(const records::reader& r, const schema::type
   const auto found = std::ranges::find(all, id.value, &provider::id);
   if (found == all.end())
     return no_such("provider", id.text);
-  return provider_view{*found, operator_groups{all}.of(id.value), provider_host(*found), provider_domain(*found)};
+  return provider_view::of(r, *found, operator_groups{all}.of(id.value));
 }
 
 std::shared_ptr<service> make_provider_service() {

@@ -15,12 +15,16 @@ namespace weir {
 struct provider_view : provider {
   address operator_id;
   std::string host{}, registered_domain{};
+  std::optional<token_amount> rent{};
+
+  static result<provider_view> of(const records::reader& r, const provider& record, const address& operator_id);
   void describe(schema::builder& f) {
     f.named("Provider");
     f.record<provider>(*this);
     f("operator", operator_id, "The lowest id among the providers that the same operator runs.");
     f("host", host, "The host of its first address.");
     f("domain", registered_domain, "The registered domain of that host. Empty for an IP address.");
+    f("rent", rent, "The price of a warm provider, in attoUSDFC per TiB and month. The contracts set it.").omit_empty();
   }
 };
 

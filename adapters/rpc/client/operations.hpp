@@ -454,7 +454,7 @@ public:
   template <class Fill = no_parameters>
   auto providers_profile_change(Fill fill = {}) { return call(api().getProviders().profileChangeRequest(), fill); }
 
-  /// Get the message that a provider's worker key must sign for your claim.
+  /// Get the message that a provider's key must sign for your claim.
   template <class Fill = no_parameters>
   auto providers_challenge(Fill fill = {}) { return call(api().getProviders().challengeRequest(), fill); }
 

@@ -178,8 +178,8 @@ result<int> lookup(context& c) {
     return 0;
   }
   std::vector<std::string> names{"provider", "success_rate", "retrieval_rate", "price", "country"};
-  if (found["storage"].text == "warm") // all have the contract's price
-    names[3] = "max_piece_size";
+  if (found["storage"].text == "warm")
+    names[3] = "rent";
   for (const auto& name : found["names"].items)
     if (std::ranges::find(names, name.text) == names.end())
       names.push_back(name.text);

@@ -1,4 +1,5 @@
 // piece, deal and provider: ls and show; piece approve; deal resolve.
+#include "node/cli/filecoin/warm.hpp"
 #include "node/cli/support/api_command.hpp"
 
 #include <set>
@@ -33,20 +34,27 @@ result<int> deal_resolve(context& c, const api_request& request) {
   return as_line("{state}")(c, request);
 }
 
+std::string provider_price(const json::value& p) {
+  if (p["kind"].text != "warm")
+    return fill("{price} attoFIL", p);
+  return p.has("rent") ? usdfc_of(p["rent"]) + "/TiB/month" : "";
+}
+
 result<int> provider_ls(context& c, const api_request& request) {
-  auto problem = [](const json::value& p) {
-    return p["problem"]["code"].text == "none" ? "" : p["problem"]["code"].text;
+  auto problem = [](const json::value& p) -> std::string {
+    if (p["problem"]["code"].text != "none")
+      return p["problem"]["code"].text;
+    return p["failing"].boolean() ? "fails its checks" : "";
   };
-  WEIR_CHECK(as_table(
-      {{"PROVIDER", "{id}"},
-       {"REACHABLE", "{reachable:yesno}"},
-       {"PRICE", [](const json::value& p) { return p["kind"].text == "warm" ? "warm" : fill("{price} attoFIL", p); }},
-       {"PIECES", "{minPiece:size} – {maxPiece:size}"},
-       {"MADE", "{dealsMade}"},
-       {"FAILED", "{dealsFailed}"},
-       {"NAME", "{name}"},
-       {"HOST", "{host}"},
-       {"PROBLEM", problem}})(c, request));
+  WEIR_CHECK(as_table({{"PROVIDER", "{id}"},
+                       {"REACHABLE", "{reachable:yesno}"},
+                       {"PRICE", provider_price},
+                       {"PIECES", "{minPiece:size} – {maxPiece:size}"},
+                       {"MADE", "{dealsMade}"},
+                       {"FAILED", "{dealsFailed}"},
+                       {"NAME", "{name}"},
+                       {"HOST", "{host}"},
+                       {"PROBLEM", problem}})(c, request));
   if (c.json())
     return 0;
   WEIR_TRY(auto first, c.node().get("/providers?limit=1"));

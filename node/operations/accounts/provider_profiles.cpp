@@ -23,9 +23,10 @@ operations table() {
           "Name, suspend or resume a provider.",
           {.description = "For the operator, and for the user who has claimed the provider."}),
       define<get_claim_challenge>("providers.challenge", "GET /providers/{addr}/claim", allow::account_reader,
-                                  "Get the message that a provider's worker key must sign for your claim."),
-      define<claim_provider>("providers.claim", "POST /providers/{addr}/claim", allow::account_admin,
-                             "Claim a provider that you operate."),
+                                  "Get the message that a provider's key must sign for your claim."),
+      define<claim_provider>(
+          "providers.claim", "POST /providers/{addr}/claim", allow::account_admin, "Claim a provider that you operate.",
+          {.description = "A warm provider signs with its account in the registry, as for `personal_sign`."}),
       define<set_deal_making>("deals.making", "PUT /deal-making", allow::admin, "Pause or resume making new deals.",
                               {.description = "While it is paused, deals are neither renewed nor replaced."}),
       define<add_provider_copy>(

@@ -1,6 +1,5 @@
 // Storage providers, and why they were or were not selected.
 #include "actors/filecoin/providers/provider_service.hpp"
-#include "actors/model/providers/domains.hpp"
 #include "actors/model/providers/operators.hpp"
 #include "messages/types/ask_summary.hpp"
 #include "node/operations/core/pages.hpp"
@@ -43,9 +42,9 @@ result<provider_page> read(const context& c, const page_request& q) {
     range.after = records::encode_key(after);
   }
   const operator_groups operators{all};
-  auto take = [&](const provider& p) {
-    found.items.push_back({p, operators.of(p.id), provider_host(p), provider_domain(p)});
-    return status{};
+  auto take = [&](const provider& p) -> status {
+    WEIR_TRY(found.items.emplace_back(), provider_view::of(*r, p, operators.of(p.id)));
+    return {};
   };
   WEIR_CHECK(scan_page<provider>(*r, range, q.limit, found, take, [](auto& p) { return filecoin::to_text(p.id); }));
   return found;

@@ -1898,6 +1898,7 @@ export type Provider = {
   operator: string // The lowest id among the providers that the same operator runs.
   host: string // The host of its first address.
   domain: string // The registered domain of that host. Empty for an IP address.
+  rent?: string // The price of a warm provider, in attoUSDFC per TiB and month. The contracts set it.
 }
 
 export type ProviderLookup = {
@@ -1960,6 +1961,7 @@ export type ProviderWithSelections = {
   operator: string // The lowest id among the providers that the same operator runs.
   host: string // The host of its first address.
   domain: string // The registered domain of that host. Empty for an IP address.
+  rent?: string // The price of a warm provider, in attoUSDFC per TiB and month. The contracts set it.
   lastSelections: Selection[] // The last 20 selections that considered the provider.
 }
 
