@@ -335,7 +335,8 @@ private:
   ffs::schedulers schedulers() const {
     ffs::schedulers by_name;
     for (std::size_t i = 0; i < actors.scheduler.size(); ++i)
-      by_name[options.ffs.schedulers[i].name] = {actors.scheduler[i], hot_layers(i)};
+      by_name[options.ffs.schedulers[i].name] = {actors.scheduler[i], hot_layers(i),
+                                                 options.ffs.schedulers[i].max_price};
     return by_name;
   }
 

@@ -392,10 +392,10 @@ interface InstanceReading {
   # From hot storage, as Reading.download. Errors: precondition (the config
   # does not want it hot).
 
-  usage @13 () -> (used :Quota, limits :Quota);
+  usage @13 () -> (used :Quota, limits :Quota, warm :WarmSpending);
   # What it uses of its quota, counted when it is asked for: bytes that it keeps,
   # jobs that wait, attoFIL that it promised or sent in all. Manager.changeInstance
-  # sets the limits.
+  # sets the limits. `warm` is null without warm copies and without a budget for them.
 }
 
 interface InstanceStoring {
@@ -653,6 +653,12 @@ struct Quota {
   bytes @0 :UInt64;
   jobs @1 :UInt64; # that wait at a time
   spend @2 :Text;
+}
+
+struct WarmSpending {
+  # In attoUSDFC.
+  used @0 :Text; # a month of rent, and the fees of the last 30 days
+  limit @1 :Text; # empty without a budget
 }
 
 struct InstanceInfo {

@@ -41,23 +41,21 @@ void cold_fil_state::look_at_all() {
     look(w);
 }
 
-/// What changed since the last look goes to the job's log.
+/// Writes what has changed to the job's log, and why it waits to its record.
 void cold_fil_state::tell(waiter_ptr w, const cold_view& seen) {
-  std::vector<std::string> lines;
+  std::vector<job_note> notes;
   for (auto& x : seen.deals) {
     auto [at, fresh] = w->told.try_emplace(x.uuid, x.state);
     bool news = fresh ? x.round == w->wish.job.value : at->second != x.state;
     at->second = x.state;
     if (news)
-      lines.push_back(deal_words(x));
+      notes.push_back({deal_words(x)});
   }
-  auto last = d.look()->find<content_selection>(w->what);
-  bool delayed = !seen.shortage.any() && last && *last && (*last)->value.round == w->wish.job.value;
-  if (auto why = delayed ? (*last)->value.problem.message : ""; std::exchange(w->delay, why) != why && !why.empty())
-    lines.push_back(why);
-  for (auto& words : lines) {
-    auto build = [this, w, words](const records::reader& newest) {
-      return note_job(newest, w->wish.instance, w->wish.job, {words}, {d.clock->now(), d.world.wall()});
+  if (std::exchange(w->delay, seen.delay.message) != seen.delay.message)
+    notes.push_back({.words = seen.delay.message, .waits_for = seen.delay});
+  for (const auto& note : notes) {
+    auto build = [this, w, note](const records::reader& newest) {
+      return note_job(newest, w->wish.instance, w->wish.job, note, {d.clock->now(), d.world.wall()});
     };
     d.commits.commit_or_report(self, "cannot write a job's log", build);
   }

@@ -19,7 +19,7 @@ struct cold_fil_state {
     content_id what; ///< empty until it is known
     caf::typed_response_promise<cold_answer> answer;
     std::map<deal_uuid, deal_state> told;
-    std::string delay; ///< the last one that was told
+    std::optional<std::string> delay; ///< the last one that was recorded since this actor started
     bool over = false;
   };
   using waiter_ptr = std::shared_ptr<waiter>;

@@ -9,6 +9,7 @@
 #include "actors/model/credentials/makers.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
+#include "actors/model/ffs/warm_configs.hpp"
 #include "actors/model/ffs/webhook_rules.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/wallet/requests.hpp"
@@ -178,12 +179,17 @@ private:
     return ask(deletion_time, spawn_deleter(self()->system(), env(), parts_.eraser, {}, id), atom::start_v);
   }
 
+  status check_default(const records::reader& state, const cid_config& config) const {
+    WEIR_CHECK(check(config, options_.limits));
+    return check_warm_config(state, env().archive.get(), config.cold);
+  }
+
   task<cid_config> configure_node(const request_context& c, const change_node_config& q) {
     return c.commit<cid_config>(
         [this, q](const records::reader& state, cid_config& changed) -> result<transaction_builder> {
           WEIR_TRY(const auto before, node_default(state));
           WEIR_TRY(changed, q.patch(before));
-          WEIR_CHECK(check(changed, options_.limits));
+          WEIR_CHECK(check_default(state, changed));
           transaction_builder t;
           if (changed != before)
             t.put(node_defaults{changed}).say(event_kind::instance_changed, "default");
@@ -196,7 +202,7 @@ private:
         [this, q, id = c.instance](const records::reader& state, cid_config& changed) -> result<transaction_builder> {
           WEIR_TRY(const auto before, state.get<instance>(id));
           WEIR_TRY(changed, q.patch(before.value.defaults));
-          WEIR_CHECK(check(changed, options_.limits));
+          WEIR_CHECK(check_default(state, changed));
           transaction_builder t;
           if (auto after = before.value; std::exchange(after.defaults, changed) != changed)
             t.update(before, after).say(event_kind::instance_changed, id.value, owner_of(id));

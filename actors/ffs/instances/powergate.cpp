@@ -3,6 +3,7 @@
 #include "actors/model/ffs/disowned.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
+#include "actors/model/ffs/warm_configs.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"
@@ -72,6 +73,7 @@ result<powergate_state::order> powergate_state::order_of(const push_config& m) {
   WEIR_CHECK(names_payer ? check_push(*d.look(), of, wish.config, parts.limits) : check(wish.config, parts.limits));
   WEIR_CHECK(check_push_encryption(*d.look(), d.archive.get(), of, m.cid, wish.config));
   WEIR_TRY(auto to, wiring_of(*i));
+  WEIR_CHECK(check_warm_config(*d.look(), d.archive.get(), wish.config.cold, to.max_price));
   return order{std::move(wish), std::move(to)};
 }
 

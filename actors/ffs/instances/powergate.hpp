@@ -17,6 +17,7 @@ namespace weir::ffs {
 struct wiring {
   scheduler_actor scheduler;
   hot_layer_set layers;
+  token_amount max_price{};
 };
 using schedulers = std::map<std::string, wiring>;
 

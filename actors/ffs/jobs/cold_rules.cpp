@@ -118,6 +118,8 @@ void take_shortage(cold_view& seen, const content_selection& s) {
 
 /// A shared piece is tried again for ever, but not that of a size which nobody takes.
 status look_at_shared(const records::reader& state, const piece& p, cold_view& seen) {
+  if (p.problem.any())
+    seen.delay = {p.problem.code, p.problem.message, {}, {}};
   if (p.problem.code != errc::too_large)
     return {};
   WEIR_TRY(auto chosen, state.find<selection>(p.cid));
@@ -272,10 +274,16 @@ result<cold_view> look_at_cold(const records::reader& state, const content_id& i
   WEIR_CHECK(failed);
   seen.active = least;
   WEIR_TRY(auto selected, state.find<content_selection>(id));
-  if (selected && selected->value.round == wish.job.value && is_final_problem(selected->value.problem.code))
+  const bool is_of_job = selected && selected->value.round == wish.job.value;
+  if (is_of_job && is_final_problem(selected->value.problem.code))
     take_shortage(seen, selected->value);
   else if (seen.what.state == content_state::stored && seen.what.problem.any())
     seen.shortage = {seen.what.problem.code, seen.what.problem.message, {}, {}};
+  else if (is_of_job && selected->value.problem.any())
+    seen.delay = {selected->value.problem.code, selected->value.problem.message, selected->value.value,
+                  selected->value.limit};
+  if (seen.shortage.any() || seen.active >= wish.config.rep_factor)
+    seen.delay = {};
   return seen;
 }
 

@@ -38,6 +38,7 @@ struct cold_view {
   bool held = false;                ///< every part has an active deal, also one that is near its end
   bool lost = false;                ///< a part is neither here nor at a provider
   err_cause shortage;               ///< why this round gets no more deals
+  err_cause delay;                  ///< why further deals have to wait
   std::vector<deal_error> refusals; ///< providers that take no piece of that size
 };
 result<cold_view> look_at_cold(const records::reader& state, const content_id& id, const cold_store& wish, epoch now);

@@ -231,12 +231,17 @@ result<transaction_builder> note_job(const records::reader& state, const instanc
   auto after = before->value;
   after.step = note.step.value_or(after.step);
   after.unfroze = after.unfroze || note.unfroze;
-  if (after.step != before->value.step || after.unfroze != before->value.unfroze)
+  after.err = note.waits_for.value_or(after.err);
+  const bool has_other_wait = after.err.message != before->value.err.message;
+  if (note.words.empty() && !has_other_wait)
+    return t;
+  if (after.step != before->value.step || after.unfroze != before->value.unfroze || has_other_wait)
     t.update(*before, after);
   else
     t.must_be_unchanged(*before);
   marks::say(t, event_kind::job_progress, after);
-  marks::log(t, after, at.time, note.words);
+  if (!note.words.empty())
+    marks::log(t, after, at.time, note.words);
   return t;
 }
 

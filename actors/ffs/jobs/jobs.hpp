@@ -64,6 +64,7 @@ struct job_note {
   std::string words;
   std::optional<job_step> step = {};
   bool unfroze = false;
+  std::optional<err_cause> waits_for = {}; ///< becomes the job's `err`; `words` may then be empty
 };
 result<transaction_builder> note_job(const records::reader& state, const instance_id& of, const job_id& id,
                                      const job_note& note, job_moment at);

@@ -27,6 +27,7 @@ enum class condition_code : std::uint8_t {
   data_blocked,
   data_stalled,
   config_unmet,
+  config_refused,
   chain_unreachable,
   payments_paused,
   seed_not_shown,

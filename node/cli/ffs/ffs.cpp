@@ -24,6 +24,17 @@ std::string warm_cost_of(const json::value& instance) {
   return usdfc_of(warm["used"]) + (warm.has("limit") ? " of " + usdfc_of(warm["limit"]) : "");
 }
 
+result<int> show_instance(context& c, const api_request& request) {
+  const auto print = [](context& to, json::value instance) {
+    for (auto& [name, member] : instance.members)
+      if (name == "warm")
+        for (auto& amount : member.members)
+          amount.second = json_string(usdfc_of(amount.second) + " a month");
+    show_members(to, instance, chain_began(to));
+  };
+  return with_printer(print)(c, {request.verb, request.path, {{"usage", "1"}}, {}});
+}
+
 result<int> rm_instance(context& c, const api_request& request) {
   const auto instance = c.node().get(request.path + "?usage=1");
   if (!instance && c.given().has("dry-run"))
@@ -96,10 +107,7 @@ std::vector<command> ffs_commands() {
                     {"NAME", "{name}"},
                     {"SCHEDULER", "{scheduler}"},
                     {"STATE", [](const json::value& i) { return i["deleting"].boolean() ? "deleting" : ""; }}})),
-      api_command("ffs show", "ffs.instances.get usage", "--instance team-a",
-                  [](context& c, const api_request& r) {
-                    return as_fields(c, {r.verb, r.path, {{"usage", "1"}}, {}});
-                  }),
+      api_command("ffs show", "ffs.instances.get usage", "--instance team-a", show_instance),
       api_command("ffs rm INSTANCE", "ffs.instances.remove", "team-a --dry-run", rm_instance,
                   {yes_option("confirm the deletion"), dry_run_option})
           .with_summary("Delete an instance with its tokens and contents. To remove one CID, use `weir ffs remove`."),

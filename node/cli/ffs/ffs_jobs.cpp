@@ -12,6 +12,10 @@ bool is_final(const std::string& state) {
   return state == "done" || state == "failed" || state == "cancelled";
 }
 
+std::string wait_of(const json::value& job) {
+  return job["state"].text == "in_progress" ? job["err"]["message"].text : "";
+}
+
 int tell_end(context& c, const json::value& job) {
   c.print(job, fill(job["err"]["message"].text.empty() ? "{state}" : "{state}: {err.message}", job));
   return job["state"].text == "done" ? 0 : 1;
@@ -53,7 +57,12 @@ result<int> jobs(context& c, const api_request& request) {
   WEIR_TRY(auto lists, job_lists(c, request.parameters));
   return list_all(
       c, lists,
-      {{"JOB", "{id}"}, {"STATE", "{state}"}, {"STEP", "{step}"}, {"CID", "{cid}"}, {"INSTANCE", "{instance}"}});
+      {{"JOB", "{id}"},
+       {"STATE", "{state}"},
+       {"STEP", "{step}"},
+       {"CID", "{cid}"},
+       {"INSTANCE", "{instance}"},
+       {"WAITS FOR", [](const json::value& job) { return wait_of(job).empty() ? "" : job["err"]["code"].text; }}});
 }
 
 /// Prints each change of a job. With --until-done, ends when the named jobs have, or when no job is unfinished.
@@ -66,7 +75,8 @@ result<int> watch_jobs(context& c) {
     const auto& id = job["id"].text;
     if (until_done && ended.contains(id))
       return;
-    c.print(job, fill("{id}  {state}  {step}", job));
+    const auto wait = wait_of(job);
+    c.print(job, fill("{id}  {state}  {step}", job) + (wait.empty() ? "" : "  " + wait));
     c.out() << std::flush;
     if (!is_final(job["state"].text))
       return void(unfinished.insert(id));

@@ -4,6 +4,8 @@
 #include "actors/ffs/ffs_settings/requests.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
+#include "actors/model/ffs/warm_configs.hpp"
+#include "node/config/schedulers.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/ffs/powergate_config.hpp"
 #include "node/operations/schema/json.hpp"
@@ -49,9 +51,13 @@ task<ffs::cid_config> set(const context& c, const config_request& q) {
 }
 
 result<nothing> validate(const context& c, const config_request& q) {
-  WEIR_TRY(const auto defaults, get(c, {}));
-  WEIR_TRY(const auto config, patched_config(defaults, q.config));
-  WEIR_CHECK(ffs::check_push(*c.newest(), c.instance, config, c.node->config_limits));
+  const auto state = c.newest();
+  WEIR_TRY(const auto of, ffs::find(*state, c.instance));
+  WEIR_TRY(const auto config, patched_config(of.defaults, q.config));
+  WEIR_CHECK(ffs::check_push(*state, c.instance, config, c.node->config_limits));
+  for (const auto& scheduler : schedulers_of(c.node->options.schedulers, c.node->options.hot_layer))
+    if (scheduler.name == of.scheduler)
+      WEIR_CHECK(ffs::check_warm_config(*state, c.node->actors.archive.get(), config.cold, scheduler.max_price));
   return nothing{};
 }
 

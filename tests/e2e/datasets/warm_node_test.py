@@ -99,15 +99,30 @@ def a_tenant_has_its_own_costs_and_budget(folder: pathlib.Path) -> None:
         node.run("warm", "budget", "0.000000001USDFC", "--owner", f"ffs/{poor}")
         check("`weir warm budget`" in text_of(node, "ffs", "limit", "poor", "--spend", "1USDFC"), "the error names no fix")
         push(node, poor, "refused")
-        cid = push(node, other, "film", "--set", "cold.maxPrice=1", "--set", 'cold.trustedMiners=["f01000"]')
+        push(node, poor, "shared", "--set", "cold.sharePiece=true")
+        cid = push(node, other, "film", "--set", "cold.renew=true")
+        for words in (("push", cid, "--override"), ("config",)):
+            refusal = text_of(node, "ffs", *words, "--instance", other, "--set", "cold.maxPrice=1", "--set", 'cold.trustedMiners=["f01000"]')
+            check("cannot meet cold.maxPrice, a market provider in cold.trustedMiners" in refusal, refusal)
         node.until(lambda: node.run("ffs", "cid", cid, "--instance", other)["verdict"] == "safe", "safety", 4 * DAY, 4 * HOUR)
         check(int(spending(other)["used"]) > 0 and spending(poor)["used"] == "0", spending(poor))
         check("USDFC" in text_of(node, "ffs", "usage"), "the usage has no warm costs")
 
         log = text_of(node, "ffs", "log", cid, "--instance", other)
-        check(all(word in log for word in ("do not apply", "cold.maxPrice", "cold.trustedMiners", "cold.dealMinDuration")), log)
+        check("go to warm storage" in log and "do not apply" not in log, log)
         check("Deal " not in log and "seal" not in log, log)
         check("wallet.low" not in str(list(node.api.everything("/api/v1/events"))), "the node wants FIL for the instances")
+        check(" USDFC a month" in text_of(node, "ffs", "show", "--instance", other), "the costs have no unit")
+
+        def jobs() -> list[tuple[str, str]]:
+            return [(job["state"], job["err"]["code"]) for job in node.get(f"/ffs/instances/{poor}/jobs")["items"]]
+        node.until(lambda: jobs() == [("in_progress", "over-budget")] * 2, "the reason of the wait", 2 * DAY)
+        node.stop()
+        node.start()
+        check("over-budget" in text_of(node, "ffs", "jobs", "--instance", poor), "the list of jobs has no reason")
+        node.run("warm", "budget", "1USDFC", "--owner", f"ffs/{poor}")
+        node.until(lambda: jobs() == [("in_progress", "none")] * 2, "the end of the wait", DAY)
+        node.until(lambda: jobs() == [("done", "none")] * 2, "the jobs", 4 * DAY, 4 * HOUR)
 
 
 if __name__ == "__main__":

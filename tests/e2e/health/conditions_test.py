@@ -208,6 +208,18 @@ def a_tenant_without_repair_loses_a_copy(rig: Rig) -> Steps:
     yield lambda: rig.advance(20)
 
 
+@row("config-refused", "warning")
+def a_default_config_has_a_price_limit_when_the_node_turns_to_warm_storage(rig: Rig) -> Steps:
+    rig.start()
+    tenant = Tenant(rig.api)
+    tenant.call("PUT", f"{tenant.base}/config", {"cold": {"maxPrice": "1"}})
+    rig.node.stop()
+    rig.node = rig.cluster.node("node", *rig.options("node"), "--storage", "warm").restart()
+    yield
+    tenant.api = rig.api
+    tenant.call("PUT", f"{tenant.base}/config", {"cold": {"maxPrice": "0"}})
+
+
 @row("chain-unreachable", "warning")
 def the_chain_has_not_answered_on_two_days(rig: Rig) -> Steps:
     rig.start().environment["WEIR_DEVNET_CLOCK_OFFSET"] = "2d"

@@ -34,8 +34,9 @@ export function askCancel(j: Job): void {
 
 /// A job's state with what it does right now, or why it ended.
 export function JobWords({ job: j }: { job: Job }) {
-  const tone = { queued: 'quiet', in_progress: 'good', failed: 'wait', cancelled: 'quiet', done: '' }[j.state]
-  const more = j.state === 'in_progress' ? jobSteps[j.step] : j.state === 'failed' ? withShort(firstSentence(j.err.message)[0]) : ''
+  const waits = j.state === 'in_progress' && j.err.code !== 'none'
+  const tone = { queued: 'quiet', in_progress: waits ? 'wait' : 'good', failed: 'wait', cancelled: 'quiet', done: '' }[j.state]
+  const more = waits || j.state === 'failed' ? withShort(firstSentence(j.err.message)[0]) : j.state === 'in_progress' ? jobSteps[j.step] : ''
   return <span class={tone} title={j.err.message}>{jobStates[j.state]}{more && `: ${more}`}</span>
 }
 
