@@ -1,6 +1,7 @@
 // /admin: the wallet, totals, users and invitations.
 #include "actors/model/ipfs/tables.hpp"
 #include "actors/model/wallet/requests.hpp"
+#include "actors/model/warm/tables.hpp"
 #include "messages/support/log.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/config/cluster_policy.hpp"
@@ -29,12 +30,20 @@ task<json::value> balance(const request& r) {
   WEIR_AWAIT(const auto wallet, call(r, wallet_ops::get_request{{own}}));
   auto fil = [](const std::optional<token_amount>& amount) { return amount.value_or(token_amount{}).fil(); };
   const auto datacap = wallet.datacap ? json::scalar(wallet.datacap->decimal()) : json::value{};
-  co_return json::object({{"account", own.text},
-                          {"balance", fil(wallet.balance)},
-                          {"marketEscrow", fil(wallet.escrow)},
-                          {"marketLocked", fil(wallet.locked)},
-                          {"marketAvailable", fil(wallet.available)},
-                          {"verifiedClientBalance", datacap}});
+  auto found = json::object({{"account", own.text},
+                             {"balance", fil(wallet.balance)},
+                             {"marketEscrow", fil(wallet.escrow)},
+                             {"marketLocked", fil(wallet.locked)},
+                             {"marketAvailable", fil(wallet.available)},
+                             {"verifiedClientBalance", datacap}});
+  WEIR_CO_TRY(const auto account, r.newest()->find<warm::account_record>(warm::account_record::key));
+  if (account)
+    set(found, "warm",
+        json::object({{"account", filecoin::to_text(account->value.payer)},
+                      {"depositAttoUsdfc", account->value.funds.decimal()},
+                      {"availableAttoUsdfc", account->value.available.decimal()},
+                      {"monthlyAttoUsdfc", account->value.rent.decimal()}}));
+  co_return found;
 }
 
 task<json::value> add_escrow(const request& r) {

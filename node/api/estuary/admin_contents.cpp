@@ -42,7 +42,7 @@ result<json::value> deals_on_chain(const std::vector<content_with_deals>& all, c
     for (const auto& d : c.deals)
       if (is_on_chain(d))
         list.items.push_back(json::object(
-            {{"Miner", filecoin::to_text(d.provider)}, {"Cid", link_json(c.cid)}, {"DealID", d.id.value}}));
+            {{"Miner", filecoin::to_text(d.provider)}, {"Cid", link_json(c.cid)}, {"DealID", chain_id_of(d)}}));
   return list;
 }
 
@@ -52,17 +52,19 @@ result<json::value> spending(const std::vector<content_with_deals>& all, const r
   for (const auto& c : all) {
     if (c.deals.empty())
       continue;
-    token_amount total, confirmed;
+    token_amount total, confirmed, rent;
     for (const auto& d : c.deals) {
       const auto cost = has_failed(d) ? token_amount{} : filecoin::client_funds(proposal_of(d));
       total = total + cost;
       confirmed = confirmed + (d.id.value != 0 ? cost : token_amount{});
+      rent = rent + (d.warm.rented ? d.warm.rent : token_amount{});
     }
     const auto totals = json::object({{"numDeals", c.deals.size()},
                                       {"numConfirmed", std::ranges::count_if(c.deals, is_on_chain)},
                                       {"numFailed", std::ranges::count_if(c.deals, has_failed)},
                                       {"totalSpending", total.decimal()},
-                                      {"confirmedSpending", confirmed.decimal()}});
+                                      {"confirmedSpending", confirmed.decimal()},
+                                      {"monthlyAttoUsdfc", rent.decimal()}});
     pairs.items.push_back(json::array({number("content", c.id.value), totals}));
   }
   return pairs;

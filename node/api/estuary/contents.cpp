@@ -53,7 +53,7 @@ task<json::value> deals_in_window(const request& r) {
     auto ids = json::array();
     for (const auto& d : c.deals)
       if (const auto at = reached_at(d, deal_state::published).value; at != 0 && at >= begin && at - begin <= length)
-        ids.items.push_back(json::scalar(d.id.value));
+        ids.items.push_back(json::scalar(chain_id_of(d)));
     return ids;
   };
   auto q = newest_contents(true);
@@ -96,11 +96,11 @@ task<json::value> failures(const request& r, const content_with_deals& c) {
   return failures_json(r, deals_of({c}));
 }
 
-/// The bytes that providers have downloaded. Other reads are not counted.
+/// The bytes that providers have received. Other reads are not counted.
 task<json::value> bandwidth(const request&, const content_with_deals& c) {
   std::uint64_t total = 0;
   for (const auto& d : c.deals)
-    total += std::min(d.bytes_served, c.dag_size);
+    total += std::min(bytes_sent(d), c.dag_size);
   return json::object({{"totalOut", total}});
 }
 

@@ -1,5 +1,8 @@
 // /deals, and the same routes as /deal, where the published description has them.
+#include "actors/model/accounts/user_limits.hpp"
+#include "actors/model/warm/payer.hpp"
 #include "messages/types/units.hpp"
+#include "messages/types/warm.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/accounts/requests.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
@@ -49,7 +52,7 @@ result<deal_of_content> find_deal(const request& r, const records::reader& state
 
 result<deal_of_content> by_proposal(const request& r, const records::reader& state) {
   WEIR_TRY(const auto proposal, cid::parse(r.capture("cid")));
-  return find_deal(r, state, [&](const deal& d) { return d.proposal == proposal; });
+  return find_deal(r, state, [&](const deal& d) { return proposal_cid_of(d) == proposal; });
 }
 
 /// POST /deals/make answers before its deal exists, so its number stands for a piece and a provider.
@@ -57,15 +60,20 @@ std::string requested_deal_id(const std::string& piece, const std::string& provi
   return piece + ":" + provider;
 }
 
+/// `id` is a UUID, or a `requested_deal_id`.
+result<deal_of_content> by_id(const request& r, const records::reader& state, const std::string& id) {
+  WEIR_TRY(const auto known, state.find<deal>(deal_uuid{id}));
+  if (!known)
+    return find_deal(r, state, [&](const deal& d) {
+      return requested_deal_id(d.piece.text(), filecoin::to_text(d.provider)) == id;
+    });
+  WEIR_TRY(auto of, content_of_deal(r, state, known->value));
+  return deal_of_content{known->value, std::move(of)};
+}
+
 result<json::value> status_by_number(const request& r, const records::reader& state) {
   WEIR_TRY(const auto id, id_of_number(state, "deal", r.capture("id")));
-  if (const auto known = state.get<deal>(deal_uuid{id})) {
-    WEIR_TRY(const auto of, content_of_deal(r, state, known->value));
-    return deal_status_json(known->value, of);
-  }
-  WEIR_TRY(const auto found, find_deal(r, state, [&](const deal& d) {
-             return requested_deal_id(d.piece.text(), filecoin::to_text(d.provider)) == id;
-           }));
+  WEIR_TRY(const auto found, by_id(r, state, id));
   return deal_status_json(found.deal, found.content);
 }
 
@@ -90,10 +98,21 @@ json::value proposal_json(const Deal& d) {
                        {"ClientCollateral", d.client_collateral.decimal()}});
 }
 
+/// A warm copy starts when it reaches the chain, and has no end until it is removed or its data set is terminated.
+json::value own_proposal_json(const deal& d) {
+  auto made = proposal_json(d);
+  if (d.is_warm()) {
+    set(made, "StartEpoch", epoch_of(d, deal_state::published).value);
+    set(made, "EndEpoch", (d.end == open_end ? no_epoch : d.end).value);
+    set(made, "MonthlyAttoUsdfc", d.warm.rent.decimal());
+  }
+  return made;
+}
+
 /// The signature is not stored.
 result<json::value> proposal(const request& r, const records::reader& state) {
   WEIR_TRY(const auto found, by_proposal(r, state));
-  return json::object({{"Proposal", proposal_json(found.deal)}, {"ClientSignature", nullptr}});
+  return json::object({{"Proposal", own_proposal_json(found.deal)}, {"ClientSignature", nullptr}});
 }
 
 /// The StorageDealStatus of go-fil-markets, in the order of `deal_state`.
@@ -112,11 +131,11 @@ result<json::value> provider_status(const request& r, const records::reader& sta
     return no_such("deal", {});
   return json::object({{"State", market_state(d.state)},
                        {"Message", d.problem.message},
-                       {"Proposal", proposal_json(d)},
-                       {"ProposalCid", link_json(d.proposal)},
+                       {"Proposal", own_proposal_json(d)},
+                       {"ProposalCid", link_json(proposal_cid_of(d))},
                        {"AddFundsCid", nullptr},
                        {"PublishCid", link_json(d.publish_message)},
-                       {"DealID", d.id.value},
+                       {"DealID", chain_id_of(d)},
                        {"FastRetrieval", d.keep_unsealed}});
 }
 
@@ -133,18 +152,34 @@ result<std::string> label_for_user(const request& r, const cid& piece, deal_id i
   return shown.label;
 }
 
+json::value deal_info_json(const json::value& proposal, epoch start, epoch updated, epoch slashed) {
+  const auto state = json::object(
+      {{"SectorStartEpoch", start.value}, {"LastUpdatedEpoch", updated.value}, {"SlashEpoch", slashed.value}});
+  return json::object({{"Proposal", proposal}, {"State", state}});
+}
+
+/// The records have what the node last read of the copy's data set.
+result<json::value> warm_copy_info(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto id, parse_number(r.capture("id")));
+  WEIR_TRY(const auto found, find_deal(r, state, [id](const deal& d) { return chain_id_of(d) == id; }));
+  const auto& d = found.deal;
+  return deal_info_json(own_proposal_json(d), epoch_of(d, deal_state::activated), d.warm.proven_at,
+                        epoch_of(d, deal_state::slashed));
+}
+
 task<json::value> chain_info(const request& r) {
   WEIR_CO_TRY(const auto id, parse_number(r.capture("id")));
+  if (id >= first_warm_deal_id) {
+    WEIR_AWAIT_RESULT(auto info, show<warm_copy_info>(r));
+    co_return info;
+  }
   if (!r.node->chain)
     co_return fail(errc::no_network, "The node has no chain. Start it with --chain or --devnet.");
   WEIR_AWAIT(auto d, r.ask(ask_time, r.node->chain, chain::get_deal{deal_id{id}}));
   if (!r.who.admin) {
     WEIR_CO_TRY(d.label, label_for_user(r, d.piece, deal_id{id}));
   }
-  const auto state = json::object({{"SectorStartEpoch", d.sector_start.value},
-                                   {"LastUpdatedEpoch", d.last_updated.value},
-                                   {"SlashEpoch", d.slashed.value}});
-  co_return json::object({{"Proposal", proposal_json(d)}, {"State", state}});
+  co_return deal_info_json(proposal_json(d), d.sector_start, d.last_updated, d.slashed);
 }
 
 task<json::value> make(const request& r) {
@@ -167,17 +202,28 @@ task<json::value> estimate(const request& r) {
   WEIR_CO_TRY(const auto copies, parse_number(r.body.has("replication") ? r.body["replication"].string() : "0"));
   if (copies != 0)
     q.copies = static_cast<std::uint32_t>(std::min<std::uint64_t>(copies, UINT32_MAX));
+  const auto state = r.newest();
+  WEIR_CO_TRY(const auto limits, accounts::limits_of(*state, r.who.owner));
+  q.storage = limits.storage;
   WEIR_AWAIT(const auto found, call(r, q));
-  auto cost = found.cost;
-  if (*duration != 0)
-    cost = (cost * token_amount{*duration})
-               .divided_by(std::max<std::uint64_t>(1, static_cast<std::uint64_t>(found.duration)));
+  if (found.problem.any()) // the sums would cover fewer copies than were asked for
+    co_return fail(errc::precondition, found.problem.message);
+  const auto usual = std::max<std::uint64_t>(1, static_cast<std::uint64_t>(found.duration));
+  const token_amount epochs{*duration != 0 ? *duration : usual};
+  const auto cost = (found.cost * epochs).divided_by(usual);
   auto asks = json::array();
   for (const auto& share : found.costs) {
-    WEIR_CO_TRY(const auto known, r.newest()->get<provider>(share.id));
-    asks.items.push_back(ask_json(known.value));
+    const auto newest = r.newest();
+    WEIR_CO_TRY(const auto known, newest->get<provider>(share.id));
+    WEIR_CO_TRY(asks.items.emplace_back(), ask_json(*newest, known.value));
   }
-  co_return json::object({{"totalFil", cost.fil()}, {"totalAttoFil", cost.decimal()}, {"Asks", std::move(asks)}});
+  auto total = json::object({{"totalFil", cost.fil()}, {"totalAttoFil", cost.decimal()}, {"Asks", std::move(asks)}});
+  if (found.rent) {
+    const auto in_usdfc = (*found.rent * epochs).divided_by(warm::epochs_per_month) + found.fees;
+    set(total, "totalFil", warm::usdfc_text(in_usdfc)); // a text with its unit, which clients show as it is
+    set(total, "totalAttoUsdfc", in_usdfc.decimal());
+  }
+  co_return total;
 }
 
 result<json::value> failures(const request& r, const records::reader& state) {
@@ -190,8 +236,43 @@ result<json::value> failures(const request& r, const records::reader& state) {
   return failures_json(r, own);
 }
 
-task<json::value> graphsync(const request&) {
-  return not_implemented("Providers download pieces over HTTP; see `bytesServed` in GET /api/v1/deals.");
+result<json::value> transfer_by_id(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto found, by_id(r, state, r.capture("id").substr(0, 100)));
+  return transfer_json(found.deal);
+}
+
+result<json::value> transfer_by_channel(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto id, id_of_number(state, "deal", r.body["ID"].string()));
+  WEIR_TRY(const auto found, by_id(r, state, id));
+  return transfer_json(found.deal);
+}
+
+/// The caller's transfers that wait or run, at most `max_items`. `miner` may be empty.
+result<std::vector<deal>> open_transfers(const request& r, const records::reader& state, const address& miner) {
+  WEIR_TRY(const auto open, all_deals(state, [&miner](const deal& d) {
+             return is_good(d.state) && !is_transferred(d) && (miner.empty() || d.provider == miner);
+           }));
+  std::vector<deal> own;
+  for (const auto& d : open)
+    if (own.size() < max_items && content_of_deal(r, state, d))
+      own.push_back(d);
+  return own;
+}
+
+result<json::value> transfers_in_progress(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto open, open_transfers(r, state, {}));
+  auto by_transfer = json::object();
+  for (const auto& d : open)
+    by_transfer.members.emplace_back(d.uuid.value, transfer_json(d));
+  return by_transfer;
+}
+
+result<json::value> transfers_of_miner(const request& r, const records::reader& state) {
+  WEIR_TRY(const auto miner, filecoin::parse_address(r.capture("miner")));
+  WEIR_TRY(const auto open, open_transfers(r, state, miner));
+  auto sending = json::array();
+  std::ranges::transform(open, std::back_inserter(sending.items), transfer_json);
+  return json::object({{"sendingTransfers", std::move(sending)}, {"receivingTransfers", json::array()}});
 }
 
 } // namespace deal_api
@@ -207,11 +288,12 @@ routes deal_routes() {
       {"GET /deals/proposal/{cid} /deal/proposal/{cid}", level::read, show<proposal>},
       {"GET /deals/info/{id} /deal/info/{id}", level::read, deal_api::chain_info},
       route{"GET /deals/failures", level::read, show<failures>}.paged(),
-      {"GET /deals/transfer/status/{id} /deals/transfer/in-progress /deal/transfer/in-progress", level::read,
-       graphsync},
-      {"POST /deals/transfer/status /deal/transfer/status", level::read, graphsync},
-      {"GET /admin/miners/transfers/{miner}", level::admin, graphsync},
-      {"POST /admin/cm/transfer/restart/{id}", level::admin, graphsync},
+      {"GET /deals/transfer/status/{id}", level::read, show<transfer_by_id>},
+      {"GET /deals/transfer/in-progress /deal/transfer/in-progress", level::read, show<transfers_in_progress>},
+      {"POST /deals/transfer/status /deal/transfer/status", level::read, show<transfer_by_channel>},
+      {"GET /admin/miners/transfers/{miner}", level::admin, show<transfers_of_miner>},
+      {"POST /admin/cm/transfer/restart/{id}", level::admin,
+       [](const request&) { return not_implemented("Weir retries a transfer by itself."); }},
   };
 }
 

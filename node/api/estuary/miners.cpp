@@ -18,7 +18,7 @@ json::value chain_info_json(const provider& p) {
   return json::object({{"peerId", p.peer_id},
                        {"addresses", json::array_of(p.multiaddrs)},
                        {"owner", filecoin::to_text(p.owner)},
-                       {"worker", filecoin::to_text(p.worker)}});
+                       {"worker", filecoin::to_text(p.is_warm() ? p.id : p.worker)}});
 }
 
 /// Of the thousands on a real network, only those that answer or that people have decided about.
@@ -27,9 +27,9 @@ result<json::value> list(const request&, const records::reader& state) {
   auto found = json::array();
   for (const auto& [p, revision] : providers) {
     WEIR_TRY(const auto profile, profile_of(state, p.id));
-    if (!p.is_warm() && (p.reachable || profile.suspended || !profile.name.empty()))
+    if (p.reachable || profile.suspended || !profile.name.empty())
       found.items.push_back(json::object({{"addr", filecoin::to_text(p.id)},
-                                          {"name", profile.name},
+                                          {"name", profile.name.empty() ? p.name : profile.name},
                                           {"suspended", profile.suspended},
                                           {"suspendedReason", profile.reason},
                                           {"version", ""},
@@ -60,7 +60,7 @@ result<json::value> stats(const request& r, const records::reader& state) {
   WEIR_TRY(auto totals, r.totals->deals.get(state, r.now()));
   const auto& total = totals.by_provider[id];
   return json::object({{"miner", filecoin::to_text(id)},
-                       {"name", profile.name},
+                       {"name", profile.name.empty() && known ? known->value.name : profile.name},
                        {"version", ""},
                        {"usedByEstuary", known.has_value()},
                        {"dealCount", total.all},
@@ -75,7 +75,7 @@ result<json::value> ask(const request& r, const records::reader& state) {
   WEIR_TRY(const auto known, state.find<provider>(id));
   if (!known || !known->value.reachable)
     return fail(errc::not_found, "The node has no ask of this provider.");
-  return ask_json(known->value);
+  return ask_json(state, known->value);
 }
 
 result<std::vector<deal_of_content>> public_deals(const request& r, const records::reader& state) {
@@ -120,7 +120,8 @@ task<json::value> challenge(const request& r) {
 
 task<json::value> claim(const request& r) {
   WEIR_TRY(const auto id, filecoin::parse_address(r.body["miner"].string()));
-  const auto signature = from_hex(r.body["claim"].string());
+  const auto text = r.body["claim"].string();
+  const auto signature = from_hex(text.substr(text.starts_with("0x") ? 2 : 0));
   if (!signature || signature->empty())
     return fail(errc::invalid_argument, "`claim` must be a signature in hexadecimal.");
   return call(r, accounts::claim_provider{{id}, {*signature}, r.body["name"].string()})

@@ -1,6 +1,7 @@
 // Peers, peering, shuttles and autoretrieve servers.
 #include "actors/filecoin/providers/provider_service.hpp"
 #include "actors/ipfs/swarm/requests.hpp"
+#include "adapters/http/multipart.hpp"
 #include "adapters/libp2p/core/address.hpp"
 #include "messages/types/base64.hpp"
 #include "node/api/estuary/request.hpp"
@@ -125,16 +126,42 @@ json::value server_json(const retrieval_server& server) {
                        {"addrInfo", peer_json(server.peer, server.addresses)}});
 }
 
+/// The fields of a form in either of its encodings, by name.
+result<std::map<std::string, std::string>> form_fields(const request& r, const std::string& body,
+                                                       std::initializer_list<const char*> names) {
+  std::map<std::string, std::string> fields;
+  const auto boundary = http::multipart_boundary(r.x->request().header("content-type").value_or(""));
+  if (!boundary) {
+    WEIR_TRY(const auto form, http::query::parse(body));
+    for (const char* name : names)
+      fields[name] = form.get(name).value_or("");
+    return fields;
+  }
+  std::string* current = nullptr;
+  const auto begin = [&](const http::multipart_part& part) {
+    current = &fields.insert_or_assign(part.name, "").first->second;
+    return status{};
+  };
+  const auto append = [&](bytes_view data) {
+    current->append(as_text(data));
+    return status{};
+  };
+  http::multipart_parser form{*boundary, {begin, append, [] { return status{}; }}};
+  WEIR_CHECK(form.feed(as_bytes(body)));
+  WEIR_CHECK(form.finish());
+  return fields;
+}
+
 task<json::value> register_server(const request& r) {
   WEIR_AWAIT(const auto text, read_body(r, 16 << 10));
-  WEIR_CO_TRY(const auto form, http::query::parse(text));
-  const auto key = base64_decode(form.get("pubKey").value_or(""));
+  WEIR_CO_TRY(auto form, form_fields(r, text, {"pubKey", "addresses"}));
+  const auto key = base64_decode(form["pubKey"]);
   if (!key || key->empty())
     co_return fail(errc::invalid_argument, "The form must have `pubKey`, a libp2p public key in base64.");
   const auto token = "SECRET" + make_uuid() + "SECRET";
   retrieval_server server{token_hash(token), "AUTORETRIEVE" + make_uuid() + "HANDLE",
                           libp2p::peer_id::of_encoded_key(*key).text()};
-  for (auto rest = form.get("addresses").value_or(""); !rest.empty();) {
+  for (std::string_view rest = form["addresses"]; !rest.empty();) {
     const auto whole = rest.substr(0, rest.find(','));
     rest.remove_prefix(std::min(rest.size(), whole.size() + 1));
     const auto& address = server.addresses.emplace_back(whole.substr(0, whole.rfind("/p2p/")));

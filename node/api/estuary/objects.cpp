@@ -2,6 +2,7 @@
 
 #include "actors/model/ipfs/public_roots.hpp"
 #include "actors/model/ipfs/tables.hpp"
+#include "actors/model/warm/costs.hpp"
 #include "messages/types/times.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/collections/collections.hpp"
@@ -30,7 +31,30 @@ json::value with_row_members(json::value object, const std::string& uuid, const 
   return object;
 }
 
+const char* protocol_of(const deal& d) {
+  return d.is_warm() ? "pdp" : "/fil/storage/mk/1.2.0";
+}
+
 } // namespace
+
+cid proposal_cid_of(const deal& d) {
+  return d.is_warm() ? cid::v1(codec::raw, hash_code::identity, as_bytes(d.uuid.value)) : d.proposal;
+}
+
+epoch epoch_of(const deal& d, deal_state state) {
+  const auto found = std::ranges::find(d.life, static_cast<std::uint8_t>(state), &moment::state);
+  return found == d.life.end() ? no_epoch : found->at;
+}
+
+std::uint64_t bytes_sent(const deal& d) {
+  if (!d.is_warm())
+    return d.bytes_served;
+  return chain_id_of(d) != 0 || reached_at(d, deal_state::proposed).value != 0 ? d.warm.size : 0;
+}
+
+bool is_transferred(const deal& d) {
+  return chain_id_of(d) != 0 || bytes_sent(d) >= (d.is_warm() ? d.warm.size : d.transfer_size());
+}
 
 error of_another_user(std::string_view kind) {
   return fail(errc::forbidden, "The " + std::string{kind} + " belongs to another user.");
@@ -138,34 +162,64 @@ json::value content_json(const content& c) {
 }
 
 json::value deal_json(const deal& d, const content& of) {
-  const auto object = json::object({{"content", number("content", of.id.value)},
-                                    {"user_id", number("user", of.owner.value)},
-                                    {"propCid", d.proposal.empty() ? "" : d.proposal.text()},
-                                    {"dealUuid", d.uuid.value},
-                                    {"miner", filecoin::to_text(d.provider)},
-                                    {"dealId", d.id.value},
-                                    {"failed", has_failed(d)},
-                                    {"verified", d.verified},
-                                    {"slashed", d.state == deal_state::slashed},
-                                    {"failedAt", time_text(has_failed(d) ? reached_at(d, d.state) : unix_ms{})},
-                                    {"dtChan", ""},
-                                    {"transferStarted", time_text(reached_at(d, deal_state::proposed))},
-                                    {"transferFinished", time_text(reached_at(d, deal_state::published))},
-                                    {"onChainAt", time_text(reached_at(d, deal_state::published))},
-                                    {"sealedAt", time_text(reached_at(d, deal_state::activated))},
-                                    {"deal_protocol_version", "/fil/storage/mk/1.2.0"},
-                                    {"miner_version", ""}});
+  const auto proposal = proposal_cid_of(d);
+  auto object = json::object({{"content", number("content", of.id.value)},
+                              {"user_id", number("user", of.owner.value)},
+                              {"propCid", proposal.empty() ? "" : proposal.text()},
+                              {"dealUuid", d.uuid.value},
+                              {"miner", filecoin::to_text(d.provider)},
+                              {"dealId", chain_id_of(d)},
+                              {"failed", has_failed(d)},
+                              {"verified", d.verified},
+                              {"slashed", d.state == deal_state::slashed},
+                              {"failedAt", time_text(failed_at(d))},
+                              {"dtChan", d.uuid.value},
+                              {"transferStarted", time_text(reached_at(d, deal_state::proposed))},
+                              {"transferFinished", time_text(reached_at(d, deal_state::published))},
+                              {"onChainAt", time_text(reached_at(d, deal_state::published))},
+                              {"sealedAt", time_text(reached_at(d, deal_state::activated))},
+                              {"deal_protocol_version", protocol_of(d)},
+                              {"miner_version", ""}});
+  if (d.is_warm())
+    set(object, "warm",
+        json::object({{"dataSetId", d.warm.data_set},
+                      {"pieceId", d.warm.piece_id},
+                      {"size", d.warm.size},
+                      {"monthlyAttoUsdfc", d.warm.rent.decimal()}}));
   return with_row_members(object, d.uuid.value, d);
 }
 
+json::value transfer_json(const deal& d) {
+  using transfer_status = std::pair<int, const char*>; // of go-data-transfer
+  const auto sent = bytes_sent(d);
+  const bool is_complete = is_transferred(d);
+  const auto [code, name] = is_complete         ? transfer_status{6, "Completed"}
+                            : !is_good(d.state) ? transfer_status{8, "Failed"}
+                            : sent != 0         ? transfer_status{1, "Ongoing"}
+                                                : transfer_status{0, "Requested"};
+  const auto miner = filecoin::to_text(d.provider);
+  return json::object(
+      {{"selfPeer", ""},
+       {"remotePeer", miner},
+       {"status", code},
+       {"statusMessage", name},
+       {"sent", sent},
+       {"received", 0},
+       {"message", is_complete ? std::string{} : d.problem.message},
+       {"baseCid", d.piece.text()},
+       {"channelId", json::object({{"Initiator", ""}, {"Responder", miner}, {"ID", number("deal", d.uuid.value)}})},
+       {"transferId", d.uuid.value},
+       {"stages", nullptr}});
+}
+
 json::value deal_status_json(const deal& d, const content& of) {
-  const auto slashed = std::ranges::find(d.life, static_cast<std::uint8_t>(deal_state::slashed), &moment::state);
-  const auto on_chain = json::object({{"sectorStartEpoch", d.sector_start.value},
-                                      {"lastUpdatedEpoch", -1},
-                                      {"slashEpoch", slashed == d.life.end() ? -1 : slashed->at.value}});
+  const auto start = d.is_warm() ? epoch_of(d, deal_state::activated) : d.sector_start;
+  const auto on_chain = json::object({{"sectorStartEpoch", start.value},
+                                      {"lastUpdatedEpoch", d.warm.proven_at.value},
+                                      {"slashEpoch", epoch_of(d, deal_state::slashed).value}});
   return json::object({{"deal", deal_json(d, of)},
-                       {"transfer", nullptr},
-                       {"onChainState", d.id.value == 0 ? json::value{} : on_chain}});
+                       {"transfer", transfer_json(d)},
+                       {"onChainState", chain_id_of(d) == 0 ? json::value{} : on_chain}});
 }
 
 json::value failure_json(const deal& d, const content& of) {
@@ -175,11 +229,11 @@ json::value failure_json(const deal& d, const content& of) {
   const auto object = json::object({{"miner", filecoin::to_text(d.provider)},
                                     {"deal_uuid", d.uuid.value},
                                     {"phase", phase},
-                                    {"message", d.problem.message},
+                                    {"message", d.alert.any() ? d.alert.message : d.problem.message},
                                     {"content", number("content", of.id.value)},
                                     {"minerVersion", ""},
                                     {"user_id", number("user", of.owner.value)},
-                                    {"deal_protocol_version", "/fil/storage/mk/1.2.0"}});
+                                    {"deal_protocol_version", protocol_of(d)}});
   return with_row_members(object, d.uuid.value, d);
 }
 
@@ -194,13 +248,19 @@ result<json::value> failures_json(const request& r, const std::vector<deal_of_co
   return list;
 }
 
-json::value ask_json(const provider& p) {
-  return json::object({{"miner", filecoin::to_text(p.id)},
-                       {"price", p.price.decimal()},
-                       {"verifiedPrice", p.verified_price.decimal()},
-                       {"minPieceSize", p.min_piece},
-                       {"maxPieceSize", p.max_piece},
-                       {"miner_version", ""}});
+result<json::value> ask_json(const records::reader& state, const provider& p) {
+  auto ask = json::object({{"miner", filecoin::to_text(p.id)},
+                           {"price", p.price.decimal()},
+                           {"verifiedPrice", p.verified_price.decimal()},
+                           {"minPieceSize", p.min_piece},
+                           {"maxPieceSize", p.max_piece},
+                           {"miner_version", ""}});
+  WEIR_TRY(const auto prices, warm::recorded_prices(state));
+  if (p.is_warm() && prices)
+    set(ask, "warm",
+        json::object({{"monthlyAttoUsdfcPerTib", prices->per_tib_month.decimal()},
+                      {"monthlyAttoUsdfcPerDataSet", prices->per_set_month.decimal()}}));
+  return ask;
 }
 
 json::value content_and_deals_json(const content_with_deals& c) {

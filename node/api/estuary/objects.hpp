@@ -30,8 +30,15 @@ result<std::vector<content_with_deals>> public_contents(const records::reader& s
                                                         const std::optional<cid>& root = {});
 
 inline bool is_on_chain(const deal& d) {
-  return d.id.value != 0 && !has_failed(d);
+  return chain_id_of(d) != 0 && !has_failed(d);
 }
+/// A warm copy has no proposal, so it gets a CID that holds its UUID.
+cid proposal_cid_of(const deal& d);
+/// The epoch in which the deal reached the state; -1 if it has not.
+epoch epoch_of(const deal& d, deal_state state);
+/// What the provider has received. The progress of a warm upload is not recorded.
+std::uint64_t bytes_sent(const deal& d);
+bool is_transferred(const deal& d);
 
 json::value link_json(const cid& id);
 json::value content_json(const content& c);
@@ -41,7 +48,9 @@ json::value content_and_deals_json(const content_with_deals& c);
 json::value deal_json(const deal& d, const content& of);
 json::value deal_status_json(const deal& d, const content& of);
 json::value failure_json(const deal& d, const content& of);
-json::value ask_json(const provider& p);
+/// A ChannelState.
+json::value transfer_json(const deal& d);
+result<json::value> ask_json(const records::reader& state, const provider& p);
 
 struct deal_of_content {
   weir::deal deal;

@@ -1,4 +1,5 @@
 // The routes that need no token. They show totals and public contents only.
+#include "actors/model/warm/tables.hpp"
 #include "node/api/estuary/objects.hpp"
 #include "node/operations/conditions/conditions.hpp"
 #include "storage/filecoin/address_text.hpp"
@@ -44,7 +45,9 @@ result<json::value> by_cid(const request& r, const records::reader& state) {
 
 result<json::value> node_info(const request&, const records::reader& state) {
   WEIR_TRY(const auto primary, default_address(state));
-  return json::object({{"primaryAddress", filecoin::to_text(primary.value_or(address{}))}});
+  WEIR_TRY(const auto account, state.find<warm::account_record>(warm::account_record::key));
+  return json::object(
+      {{"primaryAddress", filecoin::to_text(primary.value_or(account ? account->value.payer : address{}))}});
 }
 
 result<json::value> deals_by_day(const request& r, const records::reader& state) {
@@ -66,9 +69,9 @@ result<json::value> candidates_json(const request& r, const records::reader& sta
   WEIR_TRY(const auto contents, public_contents(state, root));
   auto list = json::array();
   for (const auto& [d, of] : deals_of(contents))
-    if (d.id.value != 0 && is_good(d.state))
+    if (is_on_chain(d) && is_good(d.state))
       list.items.push_back(json::object(
-          {{"Miner", filecoin::to_text(d.provider)}, {"RootCid", link_json(of.cid)}, {"DealID", d.id.value}}));
+          {{"Miner", filecoin::to_text(d.provider)}, {"RootCid", link_json(of.cid)}, {"DealID", chain_id_of(d)}}));
   return list;
 }
 
@@ -120,8 +123,10 @@ routes public_routes() {
       {"GET /gw/{path*}", level::anyone, public_api::gateway},
       {"GET /get/{cid}", level::anyone, get_cid},
       {"GET /swagger/{path*}", level::anyone, [](const request& r) { return redirect(r, "/api/v1/openapi.json"); }},
-      {"GET /debug/pprof/{name} /debug/cpuprofile /debug/metrics/prometheus /debug/metrics/opencensus", level::anyone,
-       [](const request&) { return not_implemented("Read GET /metrics with an admin token, and profile with perf."); }},
+      {"GET /debug/metrics/prometheus /debug/metrics/opencensus", level::anyone,
+       [](const request& r) { return redirect(r, "/metrics"); }},
+      {"GET /debug/pprof/{name} /debug/cpuprofile", level::anyone,
+       [](const request&) { return not_implemented("Weir is not written in Go. Profile it with perf."); }},
   };
 }
 

@@ -7,9 +7,17 @@
 
 namespace weir::api::estuary {
 
+/// That includes a copy which is still on chain, and which the node has written off.
 bool has_failed(const deal& d);
+/// Estuary's clients take a deal to be on chain once it has an id. A warm copy has none, so it gets this number, plus a
+/// million times its data set, plus its piece's id there. It is above every deal id, and exact in JavaScript.
+inline constexpr std::uint64_t first_warm_deal_id = 1'000'000'000'000'000;
+/// 0 until the deal is on chain.
+std::uint64_t chain_id_of(const deal& d);
 /// When the deal reached the state; 0 if it has not.
 unix_ms reached_at(const deal& d, deal_state state);
+/// 0 unless `has_failed`.
+unix_ms failed_at(const deal& d);
 
 struct party_totals {
   std::uint64_t users = 0, reachable_providers = 0, retrievals = 0, retrieval_failures = 0;

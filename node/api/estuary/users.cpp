@@ -1,6 +1,7 @@
 // /register, /login, /viewer and /user.
 #include "actors/model/credentials/credentials.hpp"
 #include "actors/model/providers/provider_choices.hpp"
+#include "actors/model/warm/storage_rules.hpp"
 #include "messages/types/multibase.hpp"
 #include "messages/types/units.hpp"
 #include "node/api/accounts/login.hpp"
@@ -48,10 +49,12 @@ result<json::value> viewer(const request& r, const records::reader& state) {
   }));
   const auto options = tree_settings(r.node->options, {});
   const auto origin = (r.node->options.tls_in_front ? "https://" : "http://") + r.x->request().host;
+  const auto limits = account ? account->value.limits : accounts::user_limits{};
+  WEIR_TRY(const bool is_warm, warm::resolves_to_warm(state, r.node->actors.archive.get(), limits.storage));
   const auto settings =
-      json::object({{"replication", account ? account->value.limits.cap(default_copies) : default_copies},
+      json::object({{"replication", limits.cap(is_warm ? default_warm_copies : default_copies)},
                     {"verified", false},
-                    {"dealDuration", options.deals.duration},
+                    {"dealDuration", is_warm ? 0 : options.deals.duration},
                     {"fileStagingThreshold", options.buckets.threshold},
                     {"contentAddingDisabled", !r.node->actors.content},
                     {"dealMakingDisabled", !r.node->has_network() || accounts::is_deal_making_paused(state)},

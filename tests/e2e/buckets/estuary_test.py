@@ -174,6 +174,12 @@ def deals(api, watch, alice, admin, big):
         check(alice(f"GET /{path}/proposal/{deal['propCid']}")["Proposal"]["Provider"] == deal["miner"], "the proposal")
         alice(f"GET /{path}/info/{deal['dealId']}", has="Proposal State")
         alice(f"GET /{path}/query/{deal['miner']}", has=ASK)
+        check(alice(f"POST /{path}/transfer/status", good[0]["transfer"]["channelId"]) == good[0]["transfer"], "by channel")
+        check(alice(f"GET /{path}/transfer/in-progress") == {}, "a transfer is still in progress")
+    transfer = alice(f"GET /deals/transfer/status/{deal['dtChan']}")
+    check(transfer == good[0]["transfer"] and transfer["statusMessage"] == "Completed" and transfer["sent"] >= len(DATA), transfer)
+    check({d["transfer"]["statusMessage"] for d in status["deals"] if d not in good} == {"Failed"}, status)
+    check(admin(f"GET /admin/miners/transfers/{deal['miner']}")["sendingTransfers"] == [], "the provider's transfers")
     alice("GET /deals/failures", has=FAILURE)
     alice(f"GET /content/failures/{number}", has=FAILURE)
     alice("GET /content/deals", has=CONTENT + " aggregatedFiles")
@@ -211,6 +217,9 @@ def public(api, big, deal, refusing):
     check(sum(day["dealsSealed"] for day in days) == 3, days)
     check(nobody("GET /health") == {"status": "ok"}, "health")
     nobody("GET /swagger/index.html", status=307)
+    for name in ("prometheus", "opencensus"):
+        nobody(f"GET /debug/metrics/{name}", status=307)
+        check(nobody.headers["Location"] == "/metrics", "the metrics")
 
 
 def claims(api, alice, bob, admin):
@@ -290,6 +299,8 @@ def network(admin, peer):
     server = admin("POST /admin/autoretrieve/init", body, has="handle token addrInfo advertiseInterval")
     beat = Estuary(admin.base, server["token"])("POST /autoretrieve/heartbeat", has="handle lastConnection")
     check(admin("GET /admin/autoretrieve/list") == [beat] and beat["lastConnection"] > server["lastConnection"], beat)
+    other = admin("POST /admin/autoretrieve/init", **form(("addresses", b"/ip4/127.0.0.1/tcp/1"), ("pubKey", key.encode())))
+    check(other["addrInfo"] == server["addrInfo"], f"from a multipart form: {other}")
     for route in sorted(NOT_IMPLEMENTED):
         check(admin(route, status=501)["error"]["details"].count(".") >= 2, f"{route} names no replacement")
 
@@ -307,6 +318,7 @@ def every_route_answers_and_users_see_only_their_own(folder):
                       f"GET /collections/{uuid}", f"DELETE /collections/{uuid}", f"POST /collections/{uuid}/commit",
                       f"DELETE /collections/{uuid}/contents", f"POST /collections/{uuid}",
                       f"POST /collections/fs/add?coluuid={own}&content={number}", f"GET /deals/status/{deal['ID']}",
+                      f"GET /deals/transfer/status/{deal['dtChan']}",
                       f"GET /deals/proposal/{deal['propCid']}", f"GET /deals/status-by-proposal/{deal['propCid']}",
                       f"GET /deals/status/{deal['miner']}/{deal['propCid']}", "GET /content/all-deals?all=true"):
             bob.refused(403, "ERR_NOT_AUTHORIZED", route)

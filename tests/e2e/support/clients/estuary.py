@@ -64,9 +64,7 @@ def split_routes(text):
 LEVEL_OF = {route: level for level, text in ROUTES.items() for route in split_routes(text)}
 # The routes that docs/reference/estuary.md lists as not implemented. No other route may answer 501.
 NOT_IMPLEMENTED = set(split_routes("""
-    GET /debug/pprof/X; GET /debug/cpuprofile; GET /debug/metrics/prometheus; GET /debug/metrics/opencensus
-    GET /deals/transfer/status/X; POST /deals/transfer/status; GET /deals/transfer/in-progress
-    POST /deal/transfer/status; GET /deal/transfer/in-progress; GET /admin/miners/transfers/X
+    GET /debug/pprof/X; GET /debug/cpuprofile
     POST /admin/cm/transfer/restart/X; GET /shuttle/conn; POST /shuttle/content/create; POST /admin/shuttle/init
     POST /admin/cm/move; POST /admin/cm/repinall/X; POST /admin/cm/break-aggregate/X; GET /admin/fixdeals
     POST /content/importdeal"""))
