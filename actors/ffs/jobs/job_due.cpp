@@ -2,6 +2,7 @@
 
 #include "actors/ffs/jobs/cold_rules.hpp"
 #include "actors/model/ffs/disowned.hpp"
+#include "actors/model/ffs/lost_hot_copy.hpp"
 
 namespace weir::ffs {
 
@@ -67,7 +68,8 @@ void set_due(const records::reader& state, cid_entry& e, const job& ended, const
     if (!seen || *seen)
       e.renew_at = seen ? renewal_due(**seen, e.config, was_renewal, at) : at.now + at.again;
   }
-  bool again = e.config.repairable || how.retry_release || (ended.why == job_cause::move && how.how != job_state::done);
+  bool again = e.config.repairable || how.retry_release || has_lost_hot_copy(e)
+               || (ended.why == job_cause::move && how.how != job_state::done);
   e.repair_at = again ? at.now + at.again : no_epoch;
   if (how.left)
     e.repair_at = at.now + (e.config.hot.enabled ? at.again : std::min(soon, at.again));

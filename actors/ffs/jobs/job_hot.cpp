@@ -3,6 +3,7 @@
 #include "actors/ffs/hot/homecoming.hpp"
 #include "actors/ffs/jobs/job_marks.hpp"
 #include "actors/ffs/jobs/job_state.hpp"
+#include "actors/model/ffs/lost_hot_copy.hpp"
 #include "actors/store/holdings/quota.hpp"
 #include "storage/support/crash_point.hpp"
 
@@ -29,6 +30,11 @@ result<transaction_builder> count_hot(const records::reader& state, const record
   return t;
 }
 
+bool restores_lost_copy(const records::reader& state, const job& j) {
+  const auto entry = state.get<cid_entry>({j.instance, j.cid});
+  return entry && has_lost_hot_copy(entry->value);
+}
+
 } // namespace
 
 /// A repair looks at the blocks, not at the books; after a move the new layer gets them first.
@@ -43,7 +49,8 @@ void job_state_of::check_hot() {
       [this](const hot_info& info) {
         if (info.enabled)
           return hot_done(info);
-        how.hot = hot_info{}; // what the entry says, unless it comes back
+        if (!restores_lost_copy(*d.look(), what))
+          how.hot = hot_info{}; // what the entry says, unless it comes back
         parts.layers.outside() ? mend_hot()
                                : hot_refused(weir::fail(errc::not_found, "The hot copy is missing blocks."));
       },
@@ -143,7 +150,7 @@ void job_state_of::hot_refused(const error& e) {
           hot_refused(e);
         },
         [this, e](const caf::error&) { hot_refused(e); });
-  if (!what.config.hot.allow_unfreeze)
+  if (!what.config.hot.allow_unfreeze && !restores_lost_copy(*d.look(), what))
     return hot_failed({e.code,
                        "The hot layer cannot find the CID's blocks, and hot.allowUnfreeze is off. Stage the data again "
                        "or enable hot.allowUnfreeze. "

@@ -2,6 +2,7 @@
 #include "actors/model/budgets/budget_usage.hpp"
 #include "actors/model/catalog/catalog_state.hpp"
 #include "actors/model/cluster/consensus_records.hpp"
+#include "actors/model/ffs/lost_hot_copy.hpp"
 #include "actors/model/ffs/options.hpp"
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/ipfs/tables.hpp"
@@ -39,13 +40,13 @@ status pause_folder_readers(const step_context& c) {
 }
 
 /// Pins had no deals, and neither had the hot copies in the node's own store.
-status forget_pins(batch_writer& writer) {
+status forget_pins(batch_writer& writer, epoch now) {
   WEIR_CHECK(writer.erase_each<public_root>(
       [](const records::reader&, const public_root& root) { return root.content.value.empty(); }));
-  return writer.change_each<ffs::cid_entry>([](ffs::cid_entry& entry) {
+  return writer.change_each<ffs::cid_entry>([now](ffs::cid_entry& entry) {
     if (!entry.hot.enabled || entry.hot.layer != ffs::own_layer)
       return false;
-    entry.hot = {};
+    ffs::mark_hot_copy_lost(entry, now);
     return true;
   });
 }
@@ -115,7 +116,7 @@ status inherit_limits(const step_context& c, archive_settings& settings) {
 
 status start_generation(const step_context& c, bool is_overridden) {
   WEIR_CHECK(pause_folder_readers(c));
-  WEIR_CHECK(forget_pins(c.writer));
+  WEIR_CHECK(forget_pins(c.writer, c.chain.head));
   WEIR_CHECK(end_sessions(c.writer));
   WEIR_CHECK(reset_journal_positions(c.writer));
 

@@ -7,6 +7,7 @@ import threading
 import urllib.request
 
 from support.checks import same
+from support.clients.ffs_tenant import BOTH, COLD, Tenant
 from support.cluster.fixture import Cluster
 from support.harness import DEADLINE, check, run_tests, weir
 from support.polling import eventually
@@ -38,6 +39,31 @@ def names_come_back_and_nothing_is_rented_twice(folder: pathlib.Path) -> None:
         site.await_safe(site.add("later"))
         check({(copy["provider"], copy["warm"]["pieceId"]) for copy in site.copies(kept)} == holders, f"{site.copies(kept)}")
         site.check_no_piece_twice()
+
+
+def a_tenants_hot_copy_comes_back_once_a_provider_answers(folder: pathlib.Path) -> None:
+    with Cluster(folder, 0, *WARM, *ARCHIVE_OPTIONS) as cluster:
+        site = funded_site(cluster)
+        tenant = Tenant(site.api)
+        hot, cold = (tenant.stage(data_of(name)) for name in ("hot", "cold"))
+        for job in (tenant.push(hot, BOTH), tenant.push(cold, COLD)):
+            site.until(lambda job=job: tenant.job(job)["state"] == "done", "the job")
+        words = seed_words(site.api)
+        await_warm_catalog(cluster, site, words)
+        lose(cluster)
+
+        recover(cluster, words, "--data", folder / "new")
+        holders = {provider for provider, _ in site.rented()}
+        for provider in holders:
+            site.net.set(provider, serve="off")
+        site = Site(start_recovered(cluster, "new").api, site.net)
+        tenant.api = site.api
+        site.until(lambda: tenant.job(tenant.cid(hot)["latest"])["state"] == "failed", "the first attempt")
+        for provider in holders:
+            site.net.set(provider, serve="on")
+        site.until(lambda: tenant.cid(hot)["hot"]["enabled"], "the hot copy", DAY // 4)
+        same((tenant.data(hot), tenant.cid(cold)["hot"]["enabled"]), (data_of("hot"), False))
+        site.until(lambda: (tenant.cid(hot)["running"], tenant.cid(hot)["repairAt"]) == ("", -1), "the end of the repairs")
 
 
 def a_deposit_after_the_catalog_counts_from_the_first_start(folder: pathlib.Path) -> None:
@@ -248,7 +274,8 @@ def the_catalog_is_recoverable_although_the_last_proof_is_out_of_the_gateways_re
 
 
 if __name__ == "__main__":
-    run_tests([a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
+    run_tests([a_tenants_hot_copy_comes_back_once_a_provider_answers,
+               a_market_node_is_recovered_without_the_ethereum_api, names_come_back_and_nothing_is_rented_twice,
                a_deposit_after_the_catalog_counts_from_the_first_start, a_recovered_copy_counts_only_with_a_proof_that_covers_it,
                plain_pieces_without_a_catalog_are_found_and_kept, the_catalog_of_market_data_can_be_warm,
                bytes_that_were_added_again_after_the_catalog_are_kept, a_rehearsal_tells_removed_pieces_from_ended_ones,
