@@ -28,9 +28,10 @@ bool counts(const deal& d, const cold_store& wish, epoch now) {
   return repair::is_lasting(d, margin, now);
 }
 
-/// A problem of planning that waiting does not mend.
-bool is_final_problem(errc code) {
-  return code == errc::no_providers || code == errc::insufficient_funds || code == errc::price_too_high
+/// A problem of planning that waiting does not mend. The funds for warm copies are the operator's, whose deposit may be
+/// under way.
+bool is_final_problem(errc code, bool is_warm) {
+  return code == errc::no_providers || (code == errc::insufficient_funds && !is_warm) || code == errc::price_too_high
          || code == errc::too_large || code == errc::signature || code == errc::no_network || code == errc::unsupported;
 }
 
@@ -275,7 +276,7 @@ result<cold_view> look_at_cold(const records::reader& state, const content_id& i
   seen.active = least;
   WEIR_TRY(auto selected, state.find<content_selection>(id));
   const bool is_of_job = selected && selected->value.round == wish.job.value;
-  if (is_of_job && is_final_problem(selected->value.problem.code))
+  if (is_of_job && is_final_problem(selected->value.problem.code, warm::is_warm(seen.what)))
     take_shortage(seen, selected->value);
   else if (seen.what.state == content_state::stored && seen.what.problem.any())
     seen.shortage = {seen.what.problem.code, seen.what.problem.message, {}, {}};

@@ -211,7 +211,7 @@ TEST_F(warm_contracts, only_the_proven_periods_show_a_silent_provider_and_it_is_
   EXPECT_TRUE(read(at.view, "provenThisPeriod(uint256)", {1}).boolean(0));
   EXPECT_EQ(read(at.view, "getDataSetStatus(uint256)", {1}).u64(0), 1U);
   EXPECT_TRUE(live());
-  ASSERT_EQ(send(payer, ethereum::settlement_call(at, 1, epoch{static_cast<std::int64_t>(now)})), "ok");
+  ASSERT_EQ(send(payer, ethereum::settlement_call(at, uint256::of(1), epoch{static_cast<std::int64_t>(now)})), "ok");
   EXPECT_EQ(funds - account().amount(1), rent() * token_amount{2 * period});
   silence(false);
   advance(period);
@@ -291,7 +291,7 @@ TEST_F(warm_contracts, the_payer_must_settle_after_a_provider_has_vanished) {
   ASSERT_EQ(send(payer, ethereum::termination_call(at, 1)), "ok");
   advance(2 * month);
   EXPECT_FALSE(locked().zero());
-  ASSERT_EQ(send(payer, ethereum::settlement_call(at, 1, epoch{static_cast<std::int64_t>(now)})), "ok");
+  ASSERT_EQ(send(payer, ethereum::settlement_call(at, uint256::of(1), epoch{static_cast<std::int64_t>(now)})), "ok");
   EXPECT_TRUE(locked().zero());
   EXPECT_EQ(send({}, at.payments, "getRail(uint256)", {1}), "RailInactiveOrSettled");
 }
@@ -313,7 +313,7 @@ TEST_F(warm_contracts, a_year_in_one_step_costs_the_rent_of_a_year) {
   advance(2);
   const auto funds = account().amount(1);
   advance(12 * month);
-  ASSERT_EQ(send(payer, ethereum::settlement_call(at, 1, epoch{static_cast<std::int64_t>(now)})), "ok");
+  ASSERT_EQ(send(payer, ethereum::settlement_call(at, uint256::of(1), epoch{static_cast<std::int64_t>(now)})), "ok");
   EXPECT_EQ(funds - account().amount(1), rent() * token_amount{12 * month});
   EXPECT_EQ(state->sets.at(1).proven.size(), 1U);
 }

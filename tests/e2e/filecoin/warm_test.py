@@ -6,7 +6,7 @@ import pathlib
 import shutil
 
 from support.accounts.users import create
-from support.clients.ffs_tenant import Tenant
+from support.clients.ffs_tenant import BOTH, Tenant
 from support.cluster.fixture import Cluster
 from support.harness import check, devnet_node, run_tests, weir, write_tree
 from support.node.kills import all_points
@@ -141,6 +141,17 @@ def funds_that_run_out_are_reported_and_a_deposit_heals(folder: pathlib.Path) ->
         check(site.account()["problem"]["code"] == "none", f"{site.account()}")
 
 
+def a_tenants_job_waits_for_the_operators_deposit(folder: pathlib.Path) -> None:
+    with warm_site(folder, "0.001USDFC") as site:
+        tenant = Tenant(site.api)
+        job = tenant.push(tenant.stage(data_of("report")), BOTH)
+        waiting = next(record for kind, record in tenant.events("/watch", job=job) if kind == "job" and record["err"]["code"] != "none")
+        check((waiting["state"], waiting["err"]["code"]) == ("in_progress", "insufficient-funds"), f"{waiting}")
+        site.deposit()
+        site.until(lambda: tenant.job(job)["state"] == "done", "the job")
+        check(tenant.job(job)["err"]["code"] == "none", f"{tenant.job(job)}")
+
+
 def the_nearest_choice_decides_and_budgets_hold(folder: pathlib.Path) -> None:
     write_tree(folder, {"synced/file": data_of("synced"), "own": data_of("own")})
     with devnet_node(folder) as (_, api, _):
@@ -267,7 +278,8 @@ def a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown(fol
 
 
 if __name__ == "__main__":
-    run_tests([a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent, a_silent_and_a_terminating_provider_are_replaced,
+    run_tests([a_tenants_job_waits_for_the_operators_deposit,
+               a_folder_gets_two_proven_copies_and_its_removal_ends_the_rent, a_silent_and_a_terminating_provider_are_replaced,
                a_lost_answer_and_a_late_addition_leave_two_copies, funds_that_run_out_are_reported_and_a_deposit_heals,
                the_nearest_choice_decides_and_budgets_hold, a_replication_gets_warm_copies_and_its_removal_ends_them,
                a_new_leader_sends_the_same_permission, a_node_from_an_old_backup_pays_nothing_twice_and_removes_nothing_unknown,
