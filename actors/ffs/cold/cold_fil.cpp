@@ -1,7 +1,7 @@
 #include "actors/ffs/cold/cold_fil_state.hpp"
 #include "actors/ffs/jobs/jobs.hpp"
 #include "actors/ffs/patience.hpp"
-#include "actors/model/ffs/warm_configs.hpp"
+#include "actors/model/warm/ffs_configs.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -9,10 +9,10 @@
 #include "actors/model/credentials/makers.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
-#include "actors/model/ffs/warm_configs.hpp"
 #include "actors/model/ffs/webhook_rules.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/wallet/requests.hpp"
+#include "actors/model/warm/ffs_configs.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/support/crash_point.hpp"
 

@@ -3,7 +3,7 @@
 #include "actors/model/ffs/disowned.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
-#include "actors/model/ffs/warm_configs.hpp"
+#include "actors/model/warm/ffs_configs.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "actors/support/prepare.hpp"
 #include "actors/support/self.hpp"

@@ -1,7 +1,6 @@
 #include "actors/model/datasets/ranking.hpp"
 
 #include "actors/model/deals/plan.hpp"
-#include "actors/model/warm/costs.hpp"
 #include "storage/filecoin/address_text.hpp"
 
 #include <algorithm>
@@ -13,7 +12,7 @@ namespace {
 constexpr std::string_view own_metric_names[] = {"provider",       "success_rate",   "retrieval_rate", "retrievable",
                                                  "deals_accepted", "deals_failed",   "reachable",      "price",
                                                  "verified_price", "min_piece_size", "max_piece_size", "sector_size",
-                                                 "power",          "faulty_sectors", "country",        "rent"};
+                                                 "power",          "faulty_sectors", "country"};
 
 constexpr const char* filrep_metric_names[] = {"available",      "success_rate", "score",      "rank",  "uptime",
                                                "country",        "region",       "free_space", "power", "price",
@@ -133,14 +132,11 @@ result<std::vector<ranked_provider>> rank_providers(const records::reader& state
     if (const auto id = filecoin::parse_address(text))
       entry(*id);
 
-  WEIR_TRY(const auto prices, warm::recorded_prices(state));
   std::multimap<long double, ranked_provider, std::greater<>> ranked;
   for (auto& [id, candidate] : all) {
     if (is_miner(candidate.record.id) != (kind == deal_kind::market))
       continue;
     add_own_metrics(candidate, now);
-    if (prices && candidate.record.is_warm())
-      candidate.metrics["rent"] = prices->per_tib_month.decimal();
     const auto lookup = [&metrics = candidate.metrics](const std::string& name) {
       const auto found = metrics.find(name);
       return found == metrics.end() ? std::nullopt : std::optional{found->second};

@@ -3,7 +3,7 @@
 
 #include "actors/model/ffs/disowned.hpp"
 #include "actors/model/ffs/instances.hpp"
-#include "actors/model/ffs/warm_configs.hpp"
+#include "actors/model/warm/ffs_configs.hpp"
 #include "actors/model/warm/storage_rules.hpp"
 #include "node/operations/contents/views.hpp"
 #include "node/operations/core/forwarding.hpp"

@@ -4,7 +4,7 @@
 #include "actors/ffs/ffs_settings/requests.hpp"
 #include "actors/model/ffs/instances.hpp"
 #include "actors/model/ffs/push_rules.hpp"
-#include "actors/model/ffs/warm_configs.hpp"
+#include "actors/model/warm/ffs_configs.hpp"
 #include "node/config/schedulers.hpp"
 #include "node/operations/core/operation.hpp"
 #include "node/operations/ffs/powergate_config.hpp"

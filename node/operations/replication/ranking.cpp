@@ -1,6 +1,7 @@
 // Looking up providers by their metrics, and the sources of those metrics.
 #include "actors/model/datasets/ranking.hpp"
 #include "actors/datasets/replication/metric_collector.hpp"
+#include "actors/model/warm/costs.hpp"
 #include "actors/model/warm/dataset_storage.hpp"
 #include "adapters/json/build.hpp"
 #include "node/config/singularity.hpp"
@@ -27,7 +28,10 @@ task<provider_lookup_view> lookup(const context& c, const provider_lookup_reques
       std::erase_if(ranked, [](const datasets::ranked_provider& p) { return p.record.unapproved; });
     provider_lookup_view view{wanted.names(), {}, ranked.size(), storage};
     ranked.resize(std::min<std::size_t>(ranked.size(), q.limit));
-    for (const auto& p : ranked) {
+    WEIR_TRY(const auto prices, warm::recorded_prices(*state));
+    for (auto& p : ranked) {
+      if (prices && p.record.is_warm())
+        p.metrics["rent"] = prices->per_tib_month.decimal();
       auto& item = view.providers.emplace_back(ranked_provider_view{p.record.id, json::object()});
       for (const auto& [name, text] : p.metrics)
         item.metrics.members.emplace_back(name, metric_value(text));

@@ -87,8 +87,7 @@ def prices_and_counts_are_those_of_the_chain(folder: pathlib.Path) -> None:
         shown = int(admin("GET /admin/dealstats")[str(number)]["monthlyAttoUsdfc"])
         check(abs(shown - of_pieces) < shown / 1000, f"{shown} instead of {of_pieces}")  # the contract rounds pieces up to 32 bytes
         check("USDFC/TiB/month" in weir(site.api, "provider", "ls", json_lines=False), "the providers have no price")
-        same(site.api.get("/api/v1/provider-metrics", criteria=f"rent > {account['tibPrice']}")["total"], 0)
-        same(site.api.get("/api/v1/provider-metrics", criteria="rent > 0")["providers"][0]["metrics"]["rent"], int(account["tibPrice"]))
+        same(site.api.get("/api/v1/provider-metrics")["providers"][0]["metrics"]["rent"], int(account["tibPrice"]))
 
         admin(f"PUT /admin/miners/unsuspend/{miners['warm1']}")
         made = admin(f"POST /deals/make/{miners['warm1']}", {"content_id": number})["deal"]

@@ -101,8 +101,9 @@ def a_tenant_has_its_own_costs_and_budget(folder: pathlib.Path) -> None:
         push(node, poor, "refused")
         push(node, poor, "shared", "--set", "cold.sharePiece=true")
         cid = push(node, other, "film", "--set", "cold.renew=true")
+        of_market = ("--set", "cold.maxPrice=1", "--set", 'cold.trustedMiners=["f01000"]')
         for words in (("push", cid, "--override"), ("config",)):
-            refusal = text_of(node, "ffs", *words, "--instance", other, "--set", "cold.maxPrice=1", "--set", 'cold.trustedMiners=["f01000"]')
+            refusal = text_of(node, "ffs", *words, "--instance", other, *of_market)
             check("cannot meet cold.maxPrice, a market provider in cold.trustedMiners" in refusal, refusal)
         node.until(lambda: node.run("ffs", "cid", cid, "--instance", other)["verdict"] == "safe", "safety", 4 * DAY, 4 * HOUR)
         check(int(spending(other)["used"]) > 0 and spending(poor)["used"] == "0", spending(poor))

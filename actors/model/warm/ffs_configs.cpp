@@ -1,4 +1,4 @@
-#include "actors/model/ffs/warm_configs.hpp"
+#include "actors/model/warm/ffs_configs.hpp"
 
 #include "actors/model/warm/storage_rules.hpp"
 #include "messages/types/text.hpp"
