@@ -1,6 +1,8 @@
 // Scans next to deleted rows: they return the same rows, and do not pay for the rows beyond their prefix.
 #include "tests/storage/records/store_fixture.hpp"
 
+#include <algorithm>
+#include <array>
 #include <ctime>
 #include <map>
 #include <random>
@@ -24,17 +26,31 @@ struct scan_bound_test : test::store_test {
     ASSERT_TRUE(store->local_write(local, durability::lazy));
   }
 
-  /// CPU time for one scan of each prefix, in a shared and in a local table.
+  /// Calls `scan` for each row number, and returns the median CPU time of a hundred calls. A sum would also
+  /// count the moments in which the machine stalls or another thread works.
+  static std::clock_t typical_cost(const auto& scan) {
+    constexpr int stretch = 100;
+    std::array<std::clock_t, rows / stretch> costs{};
+    for (int row = 0; auto& cost : costs) {
+      const auto begin = std::clock();
+      for (int i = 0; i < stretch; ++i)
+        scan(row++);
+      cost = std::clock() - begin;
+    }
+    std::ranges::sort(costs);
+    return costs[costs.size() / 2];
+  }
+
+  /// Scans each prefix, in a shared and in a local table.
   std::clock_t cost_of_scans(int expected_rows) {
     int found = 0;
     auto count = [&](auto&&...) { return ++found > 0; };
-    const auto begin = std::clock();
-    for (int i = 0; i < rows; ++i) {
+    const auto cost = typical_cost([&](int i) {
       EXPECT_TRUE(store->snapshot()->scan_raw(table, {prefix_of(i), {}}, count));
       EXPECT_TRUE(store->local_scan("rows", {prefix_of(i), {}}, count));
-    }
+    });
     EXPECT_EQ(found, 2 * expected_rows);
-    return std::clock() - begin;
+    return cost;
   }
 };
 
@@ -49,12 +65,7 @@ TEST_F(scan_bound_test, deleted_rows_beyond_the_prefix_cost_nothing) {
 
 TEST_F(scan_bound_test, later_writes_to_the_next_table_cost_an_old_snapshot_nothing) {
   const auto old = store->snapshot();
-  const auto cost = [&old] {
-    const auto begin = std::clock();
-    for (int i = 0; i < rows; ++i)
-      EXPECT_EQ(all(*old, {prefix_of(i), {}}), "");
-    return std::clock() - begin;
-  };
+  const auto cost = [&old] { return typical_cost([&old](int i) { EXPECT_EQ(all(*old, {prefix_of(i), {}}), ""); }); };
   const auto before = cost();
   const auto write = test::change({test::put("totals", "1", table_id::bucket_contents)});
   ASSERT_TRUE(store->commit_group(std::vector(rows, write), {}).back());
@@ -65,12 +76,10 @@ TEST_F(scan_bound_test, a_past_view_does_not_skip_later_history_again_for_each_s
   write_all("old");
   const auto idle = *store->view_at(store->head()), overtaken = *store->view_at(store->head());
   const auto cost = [](const reader& view) {
-    const auto begin = std::clock();
-    for (int i = 0; i < rows; ++i) {
+    return typical_cost([&view](int i) {
       const auto prefix = prefix_of((rows - 1 - i) * 1237 % rows);
       EXPECT_EQ(all(view, {prefix, {}}), prefix + "row=old");
-    }
-    return std::clock() - begin;
+    });
   };
   const auto before = cost(*idle);
   for (const char* value : {"new", "newer", "newest"})
