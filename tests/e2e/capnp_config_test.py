@@ -1,12 +1,16 @@
 #!/usr/bin/env python3
-"""A Cap'n Proto client sends a config whole, and never turns off an encryption that its schema does not know."""
+"""A Cap'n Proto client sends a config whole, never turns off an encryption that its schema does not know, and reads its costs."""
 import pathlib
 import re
 from typing import Any
 
+from support.checks import same
 from support.clients.capnp_client import capnp, finish
 from support.clients.ffs_tenant import Tenant
 from support.harness import ROOT, Process, check, devnet_node, run_tests
+from support.model.timeline import DAY, HOUR
+from support.values import MIB, data_of
+from support.warm.public_network import USDFC, laptop_in
 
 CHOSEN = {"encryption": "on", "storage": "warm"}
 
@@ -73,5 +77,24 @@ def a_client_that_knows_a_field_can_set_its_default(folder: pathlib.Path) -> Non
         finish(calls())
 
 
+def the_usage_has_the_costs_of_warm_copies(folder: pathlib.Path) -> None:
+    async def calls() -> None:
+        _connection, session = await open_session(laptop.node, schema_without(folder), made["token"])
+        same((await session.instance.reading.usage()).warm.to_dict(), expected)
+
+    with laptop_in(folder) as laptop:
+        laptop.await_deposit(1)
+        made = laptop.run("ffs", "create", "tenant")
+        laptop.run("warm", "budget", "2USDFC", "--owner", f"ffs/{made['id']}")
+        (laptop.home / "film").write_bytes(data_of("film", 2 * MIB))
+        cid = laptop.run("ffs", "stage", "film", "--instance", made["id"])["cid"]
+        laptop.run("ffs", "push", cid, "--instance", made["id"])
+        laptop.until(lambda: laptop.run("ffs", "cid", cid, "--instance", made["id"])["verdict"] == "safe", "safety", 4 * DAY, 4 * HOUR)
+        expected = laptop.get(f"/ffs/instances/{made['id']}?usage=1")["warm"]
+        check(0 < int(expected["used"]) < int(expected["limit"]) == 2 * USDFC, expected)
+        finish(calls())
+
+
 if __name__ == "__main__":
-    run_tests([the_first_schema_keeps_encryption_and_storage, a_client_that_knows_a_field_can_set_its_default])
+    run_tests([the_first_schema_keeps_encryption_and_storage, a_client_that_knows_a_field_can_set_its_default,
+               the_usage_has_the_costs_of_warm_copies])

@@ -126,6 +126,21 @@ def a_tenant_has_its_own_costs_and_budget(folder: pathlib.Path) -> None:
         node.until(lambda: jobs() == [("done", "none")] * 2, "the jobs", 4 * DAY, 4 * HOUR)
 
 
+def a_scheduler_with_a_price_limit_takes_no_warm_copies(folder: pathlib.Path) -> None:
+    with funded_node(folder) as node:
+        node.stop()
+        with (node.home / ".config/weir/config.toml").open("a") as settings:
+            settings.write('\n[schedulers.capped]\nmax-price = "0.0000000002FIL"\n')
+        node.start()
+        instance = node.run("ffs", "create", "tenant", "--scheduler", "capped")["id"]
+        cid = push(node, instance, "film", "--set", "cold.enabled=false")
+        refusal = text_of(node, "ffs", "push", cid, "--instance", instance, "--override", "--set", "cold.enabled=true")
+        check("scheduler has a `max-price`" in refusal, refusal)
+        same(node.run("ffs", "cid", cid, "--instance", instance)["config"]["cold"]["enabled"], False)
+        node.run("ffs", "move", "tenant", "default")
+        node.run("ffs", "push", cid, "--instance", instance, "--override", "--set", "cold.enabled=true")
+
+
 if __name__ == "__main__":
     run_tests([the_kind_of_storage_is_known_before_any_work, a_public_data_set_is_read_without_its_node,
-               a_tenant_has_its_own_costs_and_budget])
+               a_tenant_has_its_own_costs_and_budget, a_scheduler_with_a_price_limit_takes_no_warm_copies])
