@@ -28,8 +28,8 @@ bool counts(const deal& d, const cold_store& wish, epoch now) {
   return repair::is_lasting(d, margin, now);
 }
 
-/// A problem of planning that waiting does not mend. The funds for warm copies are the operator's, whose deposit may be
-/// under way.
+/// Whether a planning error fails the job. A lack of warm funds does not, because the operator's deposit may be
+/// pending.
 bool is_final_problem(errc code, bool is_warm) {
   return code == errc::no_providers || (code == errc::insufficient_funds && !is_warm) || code == errc::price_too_high
          || code == errc::too_large || code == errc::signature || code == errc::no_network || code == errc::unsupported;
