@@ -276,8 +276,11 @@ result<session_survey> vault_session::survey(const std::string& name) {
     WEIR_CHECK(found.record.is_folder() ? confirm_place(found.record) : confirm_bucket(*store_, found.record));
   if (!found.read_only.any() && !repair_layout(found.record)) // the next write reports what is wrong
     is_prepared_ = false;
-  WEIR_TRY(place_, store_->probe());
-  found.place = place_;
+  WEIR_TRY(found.place, store_->probe());
+  // A folder that has just replaced the vault must not be recorded as its own: the vault would then count as emptied.
+  if (found.place.volume != place_.volume || found.place.inode != place_.inode)
+    WEIR_CHECK(confirm_place(found.record));
+  place_ = found.place;
   WEIR_TRY(found.shares_disk, find_shared_disk(env_, state, data_, place_));
   WEIR_CHECK(survey_position(found));
   WEIR_TRY(found.packing_since, find_first_packing(state));
