@@ -280,6 +280,8 @@ task<nothing> evictor::survey_pieces() {
 task<nothing> evictor::pass_over_piece(cid id) {
   const auto steps = due_[id];
   due_.erase(id);
+  // `--force` skips the check of that moment. A file that outlasts the offload's own pass needs evidence again.
+  const bool is_forced = (steps & drop_sparse) != 0 ? forced_pieces_.erase(id) != 0 : forced_pieces_.contains(id);
   const auto retry = [to = caf::actor_cast<caf::weak_actor_ptr>(parts_.owner.self()->address()), id] {
     send_if_alive(to, release_request{id});
   };
@@ -291,7 +293,7 @@ task<nothing> evictor::pass_over_piece(cid id) {
                                                       {env().commits.records, parts_.shelf, env().cluster},
                                                       policy,
                                                       id,
-                                                      forced_pieces_.contains(id),
+                                                      is_forced,
                                                       retry,
                                                       held_pieces_.contains(id)});
   const auto events_before = evidence_events_;

@@ -80,7 +80,7 @@ private:
   std::set<cid> held_pieces_;
   std::map<cid, std::set<std::string>> awaited_checks_; ///< the keys of the held sets that wait for each piece
   std::set<cid> downloads_;                             ///< of truncated files, requested since the last retry
-  std::set<cid> forced_pieces_;                         ///< of forced offloads, until their files are gone
+  std::set<cid> forced_pieces_;                         ///< of forced offloads, until their pass
   std::set<cid> unregistered_; ///< deleted files whose remaining contents the cluster does not replicate yet
   /// A read that has succeeded serves one pass. One that has failed stays as the reason why its file is held.
   std::map<cid, status> source_reads_;

@@ -85,6 +85,25 @@ def the_deals_of_a_removed_duplicate_repair_the_file(folder: pathlib.Path) -> No
         await_repair(rig, content)
 
 
+def a_forced_offload_does_not_excuse_a_later_release(folder: pathlib.Path) -> None:
+    """The other content keeps the piece's file at first. When that is removed, the providers return nothing."""
+    with signal_rig(folder) as rig:
+        rig.start()
+        other = rig.api.upload("other", {"": data_of("other", 500_000)}, copies=2)
+        content = rig.add_safe("film", copies=2)
+        [piece] = content["pieces"]
+        check(rig.content(other)["pieces"] == [piece], "the contents do not share a piece")
+        rig.weir("offload", "--force", content["id"])
+        rig.set_providers([deal["provider"] for deal in content["deals"]], unsealed="off")
+        rig.pass_days(1)
+        rig.weir("rm", other["id"])
+
+        def is_local() -> bool:
+            return rig.api.get(f"/api/v1/pieces/{piece}")["local"]
+        rig.until(lambda: rig.weir("store", "held") or not is_local(), "the gate's decision")
+        check(is_local(), "the last readable copy was deleted")
+
+
 def a_sector_that_a_rewrite_does_not_heal_gets_a_new_file(folder: pathlib.Path) -> None:
     """Otherwise the node takes the file for repaired, and gives up the block that it has fetched."""
     with signal_rig(folder) as rig:
@@ -102,4 +121,4 @@ def a_sector_that_a_rewrite_does_not_heal_gets_a_new_file(folder: pathlib.Path) 
 if __name__ == "__main__":
     run_tests([a_duplicate_that_is_removed_at_once_repairs_the_file, the_deals_of_a_removed_duplicate_repair_the_file,
                a_duplicate_that_is_removed_after_the_write_off_repairs_the_file, a_removed_duplicate_outlasts_a_long_shutdown,
-               a_sector_that_a_rewrite_does_not_heal_gets_a_new_file])
+               a_forced_offload_does_not_excuse_a_later_release, a_sector_that_a_rewrite_does_not_heal_gets_a_new_file])
