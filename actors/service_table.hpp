@@ -260,7 +260,7 @@ WEIR_SERVICE(leader_jobs,       clustered() && options.core,
              queue::make_job_queue(queue::queue_scope::leader, job_services(), nullptr))
 
 // It stops first, so that the end of the others raises nothing.
-WEIR_SERVICE(health, parts.health.sender, health::make_health_service(parts.health, options.health, shelf))
+WEIR_SERVICE(health, parts.health.sender, health::make_health_service(parts.health, options.health, options.ffs, shelf))
 
 // clang-format on
 #undef WEIR_SERVICE

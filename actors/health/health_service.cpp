@@ -1,6 +1,7 @@
 #include "actors/health/health_service.hpp"
 
 #include "actors/health/condition_monitor.hpp"
+#include "actors/health/conditions/refused_configs.hpp"
 #include "actors/health/signals.hpp"
 #include "messages/support/log.hpp"
 
@@ -45,9 +46,11 @@ node_totals totals_of_tally(const tally& from) {
 
 class health_service final : public service {
 public:
-  health_service(health_parts parts, health_options options, std::weak_ptr<piece_shelf> shelf)
+  health_service(health_parts parts, health_options options, const ffs::ffs_options& ffs,
+                 std::weak_ptr<piece_shelf> shelf)
       : service{{.contents = content_events::per_set, .follows_transactions = true}}, parts_{std::move(parts)},
-        options_{std::move(options)}, shelf_{std::move(shelf)} {
+        options_{std::move(options)}, shelf_{std::move(shelf)}, configs_{
+                                                                    std::make_shared<refused_configs>(ffs.schedulers)} {
     serve(&health_service::on_read);
     serve(&health_service::on_totals);
     serve(&health_service::on_flow);
@@ -63,7 +66,7 @@ private:
     loaded_ = load_tally(tally_, env().records(), now());
     WEIR_CHECK(loaded_);
     publish_totals();
-    monitor_.emplace(*this, health_node{env(), options_, shelf_, now()}, tally_);
+    monitor_.emplace(*this, health_node{env(), options_, shelf_, now(), configs_}, tally_);
     signals_.emplace(*this, parts_, options_, *monitor_);
     monitor_->start(*signals_);
     return {};
@@ -158,6 +161,7 @@ private:
   health_parts parts_;
   health_options options_;
   std::weak_ptr<piece_shelf> shelf_;
+  std::shared_ptr<refused_configs> configs_;
   tally tally_;
   bool is_recount_due_ = false;
   status loaded_; ///< the two below exist once this is no error
@@ -167,9 +171,9 @@ private:
 
 } // namespace
 
-std::shared_ptr<service> make_health_service(health_parts parts, health_options options,
+std::shared_ptr<service> make_health_service(health_parts parts, health_options options, const ffs::ffs_options& ffs,
                                              std::weak_ptr<piece_shelf> shelf) {
-  return std::make_shared<health_service>(std::move(parts), std::move(options), std::move(shelf));
+  return std::make_shared<health_service>(std::move(parts), std::move(options), ffs, std::move(shelf));
 }
 
 } // namespace weir::health

@@ -8,6 +8,7 @@
 // Survives a restart: the history of the conditions, the running time, unsent alerts and the arrivals, in local tables.
 #include "actors/collections/upload_outcomes.hpp"
 #include "actors/health/support/options.hpp"
+#include "actors/model/ffs/options.hpp"
 #include "actors/support/service/service.hpp"
 
 namespace weir {
@@ -16,7 +17,7 @@ class piece_shelf;
 
 namespace weir::health {
 
-std::shared_ptr<service> make_health_service(health_parts parts, health_options options,
+std::shared_ptr<service> make_health_service(health_parts parts, health_options options, const ffs::ffs_options& ffs,
                                              std::weak_ptr<piece_shelf> shelf);
 
 } // namespace weir::health

@@ -5,8 +5,8 @@
 #include "actors/health/arrivals/source_conditions.hpp"
 #include "actors/health/conditions/blocked_work.hpp"
 #include "actors/health/conditions/funds_condition.hpp"
-#include "actors/health/conditions/owned_condition.hpp"
 #include "actors/health/conditions/policy_conditions.hpp"
+#include "actors/health/conditions/refused_configs.hpp"
 #include "actors/health/conditions/unassigned_work.hpp"
 #include "actors/health/conditions/vault_conditions.hpp"
 #include "actors/health/outcome/backup_outcomes.hpp"
@@ -18,7 +18,6 @@
 #include "actors/model/gate/paused_node.hpp"
 #include "actors/model/policy/policy.hpp"
 #include "actors/model/verdict/unread_copies.hpp"
-#include "actors/model/warm/ffs_configs.hpp"
 #include "actors/store/encryption/seed_check.hpp"
 #include "actors/store/holdings/disk_account.hpp"
 #include "actors/store/holdings/pieces/shelf.hpp"
@@ -53,29 +52,6 @@ result<std::vector<condition>> find_payment_pause(const records::reader& state) 
     WEIR_TRY(const bool is_in_vaults, needs_vault(state));
     if (is_in_vaults)
       paused.problem.message = "The node is paused, so its vaults are only read.";
-  }
-  return found;
-}
-
-/// Such a default was stored while the node made market deals. Every push that starts from it is refused.
-result<std::vector<condition>> find_refused_configs(const health_node& node, const records::reader& state) {
-  std::vector<condition> found;
-  WEIR_TRY(const auto instances, state.list<ffs::instance>());
-  for (const auto& [instance, written] : instances) {
-    const auto checked = ffs::check_warm_config(state, node.env.archive.get(), instance.defaults.cold);
-    if (checked || instance.deleting)
-      continue;
-    if (checked.error().code != errc::invalid_argument)
-      return checked.error();
-    const auto message =
-        "The default config of the instance " + instance.name + " is refused. " + checked.error().message;
-    const trouble cause{"instance",
-                        instance.id.value,
-                        instance.name,
-                        ffs::owner_of(instance.id),
-                        {errc::invalid_argument, message},
-                        "weir ffs config"};
-    WEIR_TRY(found.emplace_back(), owned_condition(state, config_refused, {cause, 1}));
   }
   return found;
 }
@@ -213,7 +189,7 @@ stored_findings read_stored_conditions(const health_node& node, const stored_que
   add("words", find_words_condition(node, *state, query.seeds));
   add("pause", find_payment_pause(*state));
   add("policy", find_policy_differences(*state));
-  add("configs", find_refused_configs(node, *state));
+  add("configs", node.configs->find(node.env, *state));
   add("vaults", find_vault_conditions(*state, query.now.wall));
   const bool auto_deposit = cluster::is_auto_deposit_on(*state, node.env.archive.get());
   add("account", find_funds_condition(*state, auto_deposit, evidence_of(node.env.world)));

@@ -40,8 +40,10 @@ std::span<const condition_kind> condition_kinds() {
        "node."},
       {config_unmet, "config-unmet", serious, "A storage config lacks copies, and nothing makes them.",
        "Push the config again, with repair and renewal on."},
-      {config_refused, "config-refused", warning, "A default storage config has settings that warm copies cannot meet.",
-       "Reset them with `weir ffs config --set FIELD=VALUE`, or set cold.storage=market."},
+      {config_refused, "config-refused", warning,
+       "A storage config or a scheduler has settings that warm copies cannot meet.",
+       "Reset them with `weir ffs config --set FIELD=VALUE`, or for a CID with `weir ffs push CID --override`. Or set "
+       "cold.storage=market."},
       {chain_unreachable, "chain-unreachable", warning, "Data waits for a chain that the node does not reach.",
        "Check `chain` in the configuration, and run `weir doctor`."},
       {payments_paused, "payments-paused", warning, "Payments are paused, so nothing is repaired or renewed.",

@@ -9,11 +9,14 @@ class piece_shelf;
 
 namespace weir::health {
 
+class refused_configs;
+
 struct health_node {
   domain env;
   health_options options;
   std::weak_ptr<piece_shelf> shelf;
   unix_ms started;
+  std::shared_ptr<refused_configs> configs;
 
   snapshot newest() const { return env.look(); }
 };

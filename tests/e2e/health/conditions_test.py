@@ -220,6 +220,28 @@ def a_default_config_has_a_price_limit_when_the_node_turns_to_warm_storage(rig: 
     tenant.call("PUT", f"{tenant.base}/config", {"cold": {"maxPrice": "0"}})
 
 
+@row("config-refused", "warning")
+def the_config_of_a_cid_has_a_price_limit_when_the_node_turns_to_warm_storage(rig: Rig) -> Steps:
+    rig.start()
+    tenant = Tenant(rig.api)
+    cid = tenant.stage(b"data")
+    tenant.push(cid, {"cold": {"maxPrice": "1"}}, noExec=True)
+    rig.node.stop()
+    rig.node = rig.cluster.node("node", *rig.options("node"), "--storage", "warm").restart()
+    yield
+    tenant.api = rig.api
+    tenant.push(cid, {"cold": {"maxPrice": "0"}}, noExec=True, override=True)
+
+
+@row("config-refused", "warning")
+def a_scheduler_has_a_price_limit_on_warm_storage(rig: Rig) -> Steps:
+    (rig.folder / "config.toml").write_text('[schedulers.capped]\nmax-price = "0.0000000002FIL"\n')
+    rig.start("--storage", "warm", "--config", rig.folder / "config.toml")
+    rig.weir("ffs", "create", "tenant", "--scheduler", "capped")
+    yield
+    rig.weir("ffs", "move", "tenant", "default")
+
+
 @row("chain-unreachable", "warning")
 def the_chain_has_not_answered_on_two_days(rig: Rig) -> Steps:
     rig.start().environment["WEIR_DEVNET_CLOCK_OFFSET"] = "2d"
