@@ -217,6 +217,9 @@ interface ClusterApi @0xd7523751a13e703d {
   clearPolicy @21 (request :ClusterClearPolicyRequest) -> PolicySetting;
   # Give a setting of the cluster's policy its default.
   # `cluster.clearPolicy`. For the operator.
+  move @22 (request :ClusterMoveRequest);
+  # Give a member a copy of some contents, in place of another member's. The contents that share their pieces move too, in the background. A later repair or rebalancing may move them again.
+  # `cluster.move`. For the operator.
 }
 
 interface CollectionsApi @0xf3757a9723f89f9c {
@@ -335,7 +338,7 @@ interface ContentsApi @0xa331cbcb2f5953ac {
   # Rename a content or change its number of copies.
   # `contents.change`. For any caller. An FFS token needs the scope `store`.
   remove @9 (request :ContentsRemoveRequest) -> Content;
-  # Remove a content. Its deals run to their end and are not renewed.
+  # Remove a content. `copy.removal` of each deal says what becomes of it.
   # `contents.remove`. For any caller. An FFS token needs the scope `store`.
   offload @10 (request :ContentsOffloadRequest) -> Content;
   # Delete the local copy of a fully replicated content. Two operators, or the only one, must pass a retrieval check first.
@@ -453,6 +456,9 @@ interface DealsApi @0xb76bb125e516f92b {
   get @4 (request :DealsGetRequest) -> Deal;
   # Show a deal and its history.
   # `deals.get`. For any caller. An FFS token needs the scope `read`.
+  refresh @5 (request :DealsRefreshRequest);
+  # Read the deals on chain, and advance their transfers now. The node also does that by itself. A transfer keeps its place in the queue, and its wait after a failure.
+  # `deals.refresh`. For the operator.
 }
 
 interface DebugApi @0x9d2c7d5ed4fa4956 {
@@ -1736,6 +1742,11 @@ struct ClusterMembersRecordUrls @0xb386c442699fd70d {
   value @1 :Text;
 }
 
+struct ClusterMoveRequest @0xba14e979ecf92acc {
+  contents @0 :List(Text); # Required. The ids of contents that have a local copy.
+  member @1 :Text; # Required. The name or id of the member that gets a copy.
+}
+
 struct ClusterPeersResult @0x8f0721a9dfe36d5d {
   items @0 :List(ClusterMember);
   cluster @1 :Text; # The id of the cluster.
@@ -2439,6 +2450,7 @@ struct ContentWithPlacements @0xf2bdd7be2d3ea875 {
   paths @34 :List(CollectionPath); # Its current paths in collections.
   placements @35 :List(Placement);
   oldVersions @36 :List(OldVersionPath); # The old versions in collections that have it.
+  vaultCopies @37 :List(CopyDescription); # The vaults' files of its pieces. Only the operator sees them.
 }
 
 struct ContentWithPlacementsLife @0xbaa33dbd9084115f {
@@ -2547,6 +2559,38 @@ struct Copy @0xd5ca4071a2d71a9e {
   problem @5 :Problem; # Why the last fetch failed.
   attempts @6 :UInt64;
   changed @7 :Int64;
+}
+
+struct CopyDescription @0xd310acf2ff3414e0 {
+  kind @0 :Text; # One of: market, warm, vault.
+  size @1 :UInt64; # The bytes that are paid for, or that a vault's file has.
+  attoAmount @2 :Text; # The price in 10^-18 of `unit`, for each `period`.
+  unit @3 :Text; # FIL or USDFC; empty for a vault.
+  period @4 :Text; # `term` or `month`; empty for a vault.
+  priceText @5 :Text; # The price with its unit and period.
+  term @6 :Int64; # In epochs; 0 for a copy that stays until it is removed.
+  termText @7 :Text;
+  removal @8 :Text; # A sentence on what a removal of the data does to such copies.
+  outlastsRemoval @9 :Bool; # It stays for a time after the data is removed.
+  holder @10 :Text; # The provider's address, or the vault's name.
+  piece @11 :Text;
+  state @12 :Text; # A copy in doubt may not count. The age of its checks and proofs is left out. One of: pending, sound, in-doubt, ended.
+  doubts @13 :Text; # What is wrong with it, besides a failed read or retrieval check.
+  start @14 :Int64 = -1; # -1 for a vault, for a copy that has failed, and until a warm one is on chain.
+  end @15 :Int64 = -1; # -1 while it has none.
+}
+
+struct CopyTerms @0xcf36d77a74aa9648 {
+  kind @0 :Text; # One of: market, warm, vault.
+  size @1 :UInt64; # The bytes that are paid for, or that a vault's file has.
+  attoAmount @2 :Text; # The price in 10^-18 of `unit`, for each `period`.
+  unit @3 :Text; # FIL or USDFC; empty for a vault.
+  period @4 :Text; # `term` or `month`; empty for a vault.
+  priceText @5 :Text; # The price with its unit and period.
+  term @6 :Int64; # In epochs; 0 for a copy that stays until it is removed.
+  termText @7 :Text;
+  removal @8 :Text; # A sentence on what a removal of the data does to such copies.
+  outlastsRemoval @9 :Bool; # It stays for a time after the data is removed.
 }
 
 struct CostResult @0x9693d90e66f4d120 {
@@ -3087,6 +3131,7 @@ struct Deal @0xa03581f1644c4ad0 {
   checkEndedAt @43 :Int64 = -1;
   failuresBeforeCheck @44 :UInt64;
   missingSince @45 :Int64 = -1;
+  copy @46 :CopyDescription; # Its price, term and state, in the form that all kinds of copies share.
 }
 
 struct DealBrief @0xba91960e9990666f {
@@ -3111,6 +3156,7 @@ struct DealBrief @0xba91960e9990666f {
   fateUnknown @18 :Bool;
   kind @19 :Text; # One of: market, warm.
   warm @20 :WarmCopy;
+  copy @21 :CopyDescription; # Its price, term and state, in the form that all kinds of copies share.
 }
 
 struct DealLife @0x98b5f52a8e21efbf {
@@ -3169,6 +3215,7 @@ struct DealRecord @0x913fc193e8addae4 {
   checkEndedAt @46 :Int64 = -1;
   failuresBeforeCheck @47 :UInt64;
   missingSince @48 :Int64 = -1;
+  copy @49 :CopyDescription; # Its price, term and state, in the form that all kinds of copies share.
 }
 
 struct DealRecordLife @0xd81f901d673fed52 {
@@ -3219,6 +3266,10 @@ struct DealsProposeRequest @0xd6f9c2a68b639c0a {
   duration @10 :Int64; # The default is 519d. In epochs.
   startDelay @11 :Int64; # The time for transfer and sealing. The default is 3d. In epochs.
   encryption @12 :Text; # On a node that encrypts, `off` is required to send data that is not encrypted. One of: inherit, on, off.
+}
+
+struct DealsRefreshRequest @0xcf0611341803f0cd {
+  uuid @0 :Text; # Only this deal. The default is all that have not ended.
 }
 
 struct DealsResolveRequest @0x94b835d6d7a467cc {
@@ -3585,6 +3636,7 @@ struct Estimate @0xfbb8b693403a5e94 {
   problem @12 :Problem;
   warm @13 :WarmEstimate; # What the warm copies cost. `cost` and `budget` do not include them.
   cheaper @14 :CheaperStorage; # The other kind of storage, if it costs less over `duration` at `filPrice`.
+  terms @15 :List(CopyTerms); # For each kind of copy that it gets: the size and the price of all those copies together.
 }
 
 struct EstimateBudget @0xfe2e40251b204cc8 {

@@ -1138,6 +1138,27 @@ struct Deal {
   fateUnknown @31 :Bool; # it may have been published; it is not replaced
   kind @32 :DealKind;
   warm @33 :WarmCopy;
+  copy @34 :CopyDescription;
+}
+
+# The price, term and state, in the form that all kinds of copies share.
+struct CopyDescription {
+  kind @0 :Text;    # market, warm or vault
+  size @1 :UInt64;  # the bytes that are paid for
+  attoAmount @2 :Text; # the price in 10^-18 of `unit`, for each `period`
+  unit @3 :Text;    # FIL or USDFC
+  period @4 :Text;  # term or month
+  priceText @5 :Text;
+  term @6 :Int64;   # in epochs; 0 if it stays until it is removed
+  termText @7 :Text;
+  removal @8 :Text; # what a removal of the data does to it
+  holder @9 :Text;
+  piece @10 :Text;
+  state @11 :Text;  # pending, sound, in-doubt or ended
+  doubts @12 :Text;
+  start @13 :Int64 = -1;
+  end @14 :Int64 = -1;
+  outlastsRemoval @15 :Bool;
 }
 
 struct Provider {

@@ -200,7 +200,7 @@ def ffs_takes_names_and_reports_removals(folder):
         check("would remove the instance 'team-a'" in run(api, "ffs", "rm", "team-a", "--dry-run")[0], "the dry run says nothing")
         check("This deletes the instance 'team-a'" in run(api, "ffs", "rm", "team-a", expect=2)[1], "it does not ask")
         out, err = run(api, "ffs", "rm", "team-a", "--yes")
-        check("2 CIDs, 1 token" in out and team["wallet"] in err and "2 active deals" in err, out + err)
+        check("2 CIDs, 1 token" in out and team["wallet"] in err and "Left: 2 copies. Providers keep" in err, out + err)
         check(not weir(api, "ffs", "ls"), "the instance stays")
         check(f"{team['id']} (deleted)" in run(api, "wallet", "ls", "--all")[0], "the funds of a deleted instance are out of sight")
 

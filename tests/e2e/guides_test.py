@@ -12,7 +12,8 @@ from collections.abc import Callable
 
 from support.checks import same
 from support.clients.guide_runner import AS_ON_A_REAL_NETWORK, Guide, Reader, Step, check_against_help, commands_of, page_text
-from support.harness import ROOT, check, run_tests, write_tree
+from support.contents.ledger import check_against_ledger
+from support.harness import ROOT, Api, check, run_tests, write_tree
 from support.polling import eventually
 from support.servers.webhook_receiver import Receiver
 
@@ -159,6 +160,27 @@ GUIDES = {
 }
 
 
+def compare_with_ledger(reader: Reader) -> None:
+    def has_settled() -> bool:
+        states = {deal["copy"]["state"] for deal in reader.api.everything("/api/v1/deals")}
+        return "sound" in states and "pending" not in states
+    eventually(has_settled, "the copies")
+    check_against_ledger(reader.api, Api(f"http://{reader.addresses['127.0.0.1:3010']}"))
+
+
+def compare_estuary_with_ledger(reader: Reader) -> None:
+    reader.shell("weir bucket close global")
+    eventually(lambda: all(each["verdict"] == "safe" for each in reader.api.everything("/api/v1/contents")), "the copies")
+    compare_with_ledger(reader)
+    shown = reader.shell(f'curl -fH "Authorization: Bearer $KEY" {reader.api.base}/content/status/1 | jq -r ".deals[].deal.dealUuid"')
+    [content] = reader.api.get("/api/v1/contents", q="beach.jpg")["items"]
+    same(sorted(shown.split()), sorted(deal["uuid"] for deal in content["deals"]))
+
+
+LEDGER_STEPS = {"ffs.md": {"weir ffs cid CID": compare_with_ledger},
+                "estuary.md": {'curl -fH "Authorization: Bearer $KEY" http': compare_estuary_with_ledger}}
+
+
 def on_standalone_devnet(page: str, storage: str) -> Guide:
     """The page's guide for a funded node with that kind of storage."""
     guide = GUIDES[page]
@@ -166,6 +188,8 @@ def on_standalone_devnet(page: str, storage: str) -> Guide:
     if page == "cluster.md":  # it runs `weir init` itself
         return dataclasses.replace(guide, values={**guide.values, "--budget 10FIL/30d": options})
     funds = [*FUND_WARM, await_deposit] if storage == "warm" else [FUND_DEFAULT]
+    if page in LEDGER_STEPS:
+        guide = dataclasses.replace(guide, before={**guide.before, **LEDGER_STEPS[page]})
     return dataclasses.replace(guide, init=f"--network {CHAIN} {options}", prepare=[DEVNET, FAST_CLOCK], setup=[*funds, *guide.setup])
 
 

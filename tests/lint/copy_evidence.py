@@ -13,7 +13,8 @@ ALLOWED = {
     "actors/model/checks/failed_ranges.cpp",
     "actors/filecoin/warm/set_judge.cpp",
     "actors/model/deals/piece_copies.cpp",
-    # This puts it into words, with its dates.
+    # These put it into words.
+    "actors/model/verdict/copy_description.cpp",
     "actors/model/verdict/explain.cpp",
 }
 

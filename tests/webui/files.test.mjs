@@ -102,7 +102,7 @@ test('deleting says what is lost and what stays, and needs the name typed', asyn
   const world = await show(scenes.done(), '/files')
   await page.locator('.tr', { hasText: 'photographs' }).locator('.opener').click()
   await page.getByRole('menuitem', { name: 'Delete…' }).click()
-  await reads('dialog', /What will be lost[\s\S]*102 MiB[\s\S]*What will be kept[\s\S]*6 active deals/)
+  await reads('dialog', /What will be lost[\s\S]*102 MiB[\s\S]*What will be kept[\s\S]*6 copies\. Providers keep/)
   await says('dialog', `weir rm ${scenes.idOf(world, 'photographs')}`) // a CID would mean its twins, too
   const button = page.getByRole('button', { name: 'Delete' })
   assert.ok(await button.isDisabled())

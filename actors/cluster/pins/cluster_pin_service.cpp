@@ -1,5 +1,6 @@
 #include "actors/cluster/pins/cluster_pin_service.hpp"
 
+#include "actors/cluster/pins/content_moves.hpp"
 #include "actors/cluster/pins/pin_requests.hpp"
 #include "actors/model/accounts/tables.hpp"
 #include "actors/model/credentials/credentials.hpp"
@@ -149,6 +150,7 @@ public:
     serve(&cluster_pin_service::add);
     serve(&cluster_pin_service::remove);
     serve(recover);
+    serve(move_contents);
   }
 
 private:

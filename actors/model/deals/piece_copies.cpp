@@ -1,17 +1,15 @@
 #include "actors/model/deals/piece_copies.hpp"
 
 #include "actors/model/deals/deal_records.hpp"
+#include "actors/model/deals/vault_copy.hpp"
 #include "actors/model/encryption/archive_records.hpp"
 #include "actors/model/grade/copy_grade.hpp"
-#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/vaults/vault_sources.hpp"
 
 #include <algorithm>
 #include <map>
 
 namespace weir {
-
-namespace {
 
 deal copy_in_vault(const vaults::stored_piece& file, const vaults::vault& holder) {
   deal copy;
@@ -33,8 +31,6 @@ deal copy_in_vault(const vaults::stored_piece& file, const vaults::vault& holder
     copy.same_operator_as = copy.provider;
   return copy;
 }
-
-} // namespace
 
 result<bool> needs_vault(const records::reader& state) {
   WEIR_TRY(const auto settings, state.find<archive_settings>(archive_settings::key));

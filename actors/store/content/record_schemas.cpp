@@ -1,5 +1,6 @@
 #include "actors/support/schema/records.hpp"
 
+#include "actors/model/verdict/copy_description.hpp"
 #include "actors/model/verdict/verdict_fields.hpp"
 #include "storage/records/codec.hpp"
 
@@ -34,6 +35,8 @@ type record_type(std::string_view name) {
   fields.record(example);
   if constexpr (std::is_same_v<Record, content>)
     describe_verdict(fields, example);
+  if constexpr (std::is_same_v<Record, deal>)
+    describe_copy_field(fields, example);
   for (auto& f : made.fields)
     f.in(unit_of<Record>(f));
   return made;

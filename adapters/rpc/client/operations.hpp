@@ -430,6 +430,10 @@ public:
   template <class Fill = no_parameters>
   auto deals_resolve(Fill fill = {}) { return call(api().getDeals().resolveRequest(), fill); }
 
+  /// Read the deals on chain, and advance their transfers now.
+  template <class Fill = no_parameters>
+  auto deals_refresh(Fill fill = {}) { return call(api().getDeals().refreshRequest(), fill); }
+
   /// List providers with their asks, power, faults and deal results.
   template <class Fill = no_parameters>
   auto providers_list(Fill fill = {}) { return call(api().getProviders().listRequest(), fill); }
@@ -1261,6 +1265,10 @@ public:
   /// Move copies to the members that they would go to today, by tags and free space.
   template <class Fill = no_parameters>
   auto cluster_rebalance(Fill fill = {}) { return call(api().getCluster().rebalanceRequest(), fill); }
+
+  /// Give a member a copy of some contents, in place of another member's.
+  template <class Fill = no_parameters>
+  auto cluster_move(Fill fill = {}) { return call(api().getCluster().moveRequest(), fill); }
 
   /// Show the members' health and disks, and the progress of replication.
   template <class Fill = no_parameters>

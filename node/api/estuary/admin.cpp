@@ -175,8 +175,6 @@ routes admin_routes() {
       {"POST /admin/loglevel", level::admin, log_level},
       {"POST /admin/cm/dealmaking", level::admin, deal_making},
       {"GET /admin/retrieval/stats", level::admin, show<retrievals>},
-      {"GET /admin/fixdeals", level::admin,
-       [](const request&) { return not_implemented("Weir compares every deal with the chain by itself."); }},
   };
 }
 

@@ -54,10 +54,11 @@ result<json::value> spending(const std::vector<content_with_deals>& all, const r
       continue;
     token_amount total, confirmed, rent;
     for (const auto& d : c.deals) {
-      const auto cost = has_failed(d) ? token_amount{} : filecoin::client_funds(proposal_of(d));
+      const auto price = copy_description::of(d).price;
+      const auto cost = has_failed(d) || d.is_warm() ? token_amount{} : price;
       total = total + cost;
       confirmed = confirmed + (d.id.value != 0 ? cost : token_amount{});
-      rent = rent + (d.warm.rented ? d.warm.rent : token_amount{});
+      rent = rent + (d.warm.rented ? price : token_amount{});
     }
     const auto totals = json::object({{"numDeals", c.deals.size()},
                                       {"numConfirmed", std::ranges::count_if(c.deals, is_on_chain)},

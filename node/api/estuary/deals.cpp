@@ -7,6 +7,7 @@
 #include "node/operations/accounts/requests.hpp"
 #include "node/operations/accounts/serial_numbers.hpp"
 #include "node/operations/deals/estimate.hpp"
+#include "node/operations/deals/refresh.hpp"
 #include "storage/filecoin/address_text.hpp"
 #include "storage/records/groups/content_groups.hpp"
 
@@ -101,10 +102,10 @@ json::value proposal_json(const Deal& d) {
 /// A warm copy starts when it reaches the chain, and has no end until it is removed or its data set is terminated.
 json::value own_proposal_json(const deal& d) {
   auto made = proposal_json(d);
-  if (d.is_warm()) {
-    set(made, "StartEpoch", epoch_of(d, deal_state::published).value);
-    set(made, "EndEpoch", (d.end == open_end ? no_epoch : d.end).value);
-    set(made, "MonthlyAttoUsdfc", d.warm.rent.decimal());
+  if (const auto copy = copy_description::of(d); d.is_warm()) {
+    set(made, "StartEpoch", copy.start.value);
+    set(made, "EndEpoch", copy.end.value);
+    set(made, "MonthlyAttoUsdfc", copy.price.decimal());
   }
   return made;
 }
@@ -275,6 +276,20 @@ result<json::value> transfers_of_miner(const request& r, const records::reader& 
   return json::object({{"sendingTransfers", std::move(sending)}, {"receivingTransfers", json::array()}});
 }
 
+/// A transfer's id is its deal's UUID, or the number in its channel's id.
+task<json::value> restart_transfer(const request& r) {
+  const auto given = r.capture("id").substr(0, 100);
+  WEIR_TRY(const auto id, parse_number(given) ? id_of_number(*r.newest(), "deal", given) : given);
+  WEIR_TRY(const auto found, by_id(r, *r.newest(), id));
+  if (is_transferred(found.deal))
+    return fail(errc::precondition, "The transfer is complete.");
+  return call(r, deal_refresh_ops::refresh_request{found.deal.uuid}).map(answer_with{});
+}
+
+task<json::value> fix_deals(const request& r) {
+  return call(r, deal_refresh_ops::refresh_request{}).map(answer_with{});
+}
+
 } // namespace deal_api
 
 routes deal_routes() {
@@ -292,8 +307,8 @@ routes deal_routes() {
       {"GET /deals/transfer/in-progress /deal/transfer/in-progress", level::read, show<transfers_in_progress>},
       {"POST /deals/transfer/status /deal/transfer/status", level::read, show<transfer_by_channel>},
       {"GET /admin/miners/transfers/{miner}", level::admin, show<transfers_of_miner>},
-      {"POST /admin/cm/transfer/restart/{id}", level::admin,
-       [](const request&) { return not_implemented("Weir retries a transfer by itself."); }},
+      {"POST /admin/cm/transfer/restart/{id}", level::admin, restart_transfer},
+      {"GET /admin/fixdeals", level::admin, fix_deals},
   };
 }
 

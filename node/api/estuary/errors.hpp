@@ -26,6 +26,7 @@ inline constexpr error_kind invalid_query{400, "ERR_INVALID_QUERY_PARAM_VALUE"};
 inline constexpr error_kind invite_used{400, "ERR_INVITE_ALREADY_USED"};
 inline constexpr error_kind miner_not_owned{401, "ERR_MINER_NOT_OWNED"};
 inline constexpr error_kind not_a_folder{400, "ERR_BAD_REQUEST"};
+inline constexpr error_kind retrievals_failed{418, "all retrievals failed"};
 inline constexpr error_kind token_expired{401, "ERR_TOKEN_EXPIRED"};
 inline constexpr error_kind unknown_server{401, "ERR_NOT_AUTHORIZED"};
 inline constexpr error_kind unsupported_content_type{415, "ERR_UNSUPPORTED_CONTENT_TYPE"};

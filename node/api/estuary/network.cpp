@@ -1,4 +1,5 @@
 // Peers, peering, shuttles and autoretrieve servers.
+#include "actors/cluster/pins/content_moves.hpp"
 #include "actors/filecoin/providers/provider_service.hpp"
 #include "actors/ipfs/swarm/requests.hpp"
 #include "adapters/http/multipart.hpp"
@@ -6,6 +7,8 @@
 #include "messages/types/base64.hpp"
 #include "node/api/estuary/request.hpp"
 #include "node/api/estuary/shuttles.hpp"
+#include "node/operations/accounts/serial_numbers.hpp"
+#include "node/operations/cluster/copy_status.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
 
 namespace weir::api::estuary {
@@ -113,6 +116,26 @@ task<json::value> list_shuttles(const request& r) {
   co_return list;
 }
 
+task<json::value> move_to_shuttle(const request& r) {
+  cluster::move_contents_request q{{}, r.body["destination"].string()};
+  for (const auto& each : r.body["contents"].items) {
+    WEIR_TRY(q.contents.emplace_back().value, id_of_number(*r.newest(), "content", each.string()));
+  }
+  if (q.contents.empty() || q.member.empty())
+    return fail(errc::invalid_argument, "`contents` and `destination` are required.");
+  return call(r, std::move(q)).map(answer_with{json::object()});
+}
+
+/// Every member checks its copies, because the shuttle fetches from them.
+task<json::value> repin_all(const request& r) {
+  WEIR_CO_CHECK(cluster::require_replication(r.node->cluster.get()));
+  WEIR_AWAIT(const auto members, core_members(r));
+  if (!std::ranges::contains(members, r.capture("shuttle"), &shuttle::handle))
+    co_return no_such("shuttle", r.capture("shuttle").substr(0, 100));
+  WEIR_AWAIT_CHECK(call(r, recover_all_request{}));
+  co_return json::value{};
+}
+
 task<json::value> shuttle_internals(const request&) {
   return not_implemented("Start a node with `--role core` instead of a shuttle. Weir places data on nodes by itself.");
 }
@@ -199,7 +222,9 @@ routes network_routes() {
       {"POST /admin/peering/stop", level::admin, stop_peering},
       {"GET /admin/peering/status", level::admin, peering_status},
       {"GET /admin/shuttle/list", level::admin, list_shuttles},
-      {"POST /admin/shuttle/init /admin/cm/move /admin/cm/repinall/{shuttle}", level::admin, shuttle_internals},
+      {"POST /admin/cm/move", level::admin, move_to_shuttle},
+      {"POST /admin/cm/repinall/{shuttle}", level::admin, repin_all},
+      {"POST /admin/shuttle/init", level::admin, shuttle_internals},
       {"GET /shuttle/conn", level::any_key, shuttle_internals},
       {"POST /shuttle/content/create", level::any_key, shuttle_internals},
       {"POST /admin/autoretrieve/init", level::admin, register_server, 200, true},

@@ -41,11 +41,6 @@ cid proposal_cid_of(const deal& d) {
   return d.is_warm() ? cid::v1(codec::raw, hash_code::identity, as_bytes(d.uuid.value)) : d.proposal;
 }
 
-epoch epoch_of(const deal& d, deal_state state) {
-  const auto found = std::ranges::find(d.life, static_cast<std::uint8_t>(state), &moment::state);
-  return found == d.life.end() ? no_epoch : found->at;
-}
-
 std::uint64_t bytes_sent(const deal& d) {
   if (!d.is_warm())
     return d.bytes_served;
@@ -180,12 +175,12 @@ json::value deal_json(const deal& d, const content& of) {
                               {"sealedAt", time_text(reached_at(d, deal_state::activated))},
                               {"deal_protocol_version", protocol_of(d)},
                               {"miner_version", ""}});
-  if (d.is_warm())
+  if (const auto copy = copy_description::of(d); d.is_warm())
     set(object, "warm",
         json::object({{"dataSetId", d.warm.data_set},
                       {"pieceId", d.warm.piece_id},
-                      {"size", d.warm.size},
-                      {"monthlyAttoUsdfc", d.warm.rent.decimal()}}));
+                      {"size", copy.size},
+                      {"monthlyAttoUsdfc", copy.price.decimal()}}));
   return with_row_members(object, d.uuid.value, d);
 }
 

@@ -34,8 +34,6 @@ inline bool is_on_chain(const deal& d) {
 }
 /// A warm copy has no proposal, so it gets a CID that holds its UUID.
 cid proposal_cid_of(const deal& d);
-/// The epoch in which the deal reached the state; -1 if it has not.
-epoch epoch_of(const deal& d, deal_state state);
 /// What the provider has received. The progress of a warm upload is not recorded.
 std::uint64_t bytes_sent(const deal& d);
 bool is_transferred(const deal& d);

@@ -2,6 +2,7 @@
 
 #include "actors/model/accounts/users.hpp"
 #include "actors/model/grade/copy_grade.hpp"
+#include "actors/model/verdict/copy_description.hpp"
 
 #include <algorithm>
 
@@ -62,7 +63,7 @@ result<deal_totals> deal_totals::count(const records::reader& state) {
     total.confirmed += has_landed && !has_failed(d) ? 1 : 0;
     total.failed += !has_landed && has_failed(d) ? 1 : 0;
     total.faults += has_landed && has_failed(d) ? 1 : 0;
-    const auto size = d.is_warm() ? d.warm.size : d.padded_size;
+    const auto size = copy_description::of(d).size;
     add(d.created, &of_day::attempted, 1);
     add(reached_at(d, deal_state::published), &of_day::published, 1);
     add(reached_at(d, deal_state::published), &of_day::published_bytes, size);

@@ -2,8 +2,11 @@
 #include "node/operations/contents/uploads.hpp"
 #include "actors/collections/entries.hpp"
 #include "actors/collections/requests.hpp"
+#include "actors/ipfs/fetches.hpp"
+#include "actors/ipfs/pins/requests.hpp"
 #include "actors/model/accounts/user_limits.hpp"
 #include "actors/model/contents/content_versions.hpp"
+#include "actors/model/deals/provider_rules.hpp"
 #include "adapters/http/multipart.hpp"
 #include "messages/types/units.hpp"
 #include "node/api/estuary/objects.hpp"
@@ -13,6 +16,7 @@
 #include "node/operations/core/call.hpp"
 #include "node/operations/core/rights.hpp"
 #include "node/operations/ipfs/own_peer.hpp"
+#include "storage/filecoin/multiaddr.hpp"
 #include "storage/filecoin/provider_filter.hpp"
 
 #include <algorithm>
@@ -283,6 +287,62 @@ task<json::value> create(const request& r) {
   co_return json::object({{"id", number("content", pinning::content_of_request(pin_status["requestid"].text))}});
 }
 
+/// The root that the deals' labels name, and the gateways of their providers.
+struct deal_sources {
+  cid root;
+  std::vector<std::string> gateways;
+};
+
+task<deal_sources> find_deal_sources(const request& r) {
+  const auto& ids = r.body["dealIDs"].items;
+  const auto is_number = [](const json::value& id) { return parse_number(id.string()).ok(); };
+  if (ids.empty() || ids.size() > max_origins || !std::ranges::all_of(ids, is_number))
+    co_return fail(errc::invalid_argument, "`dealIDs` must have 1 to 20 ids of market deals.");
+  if (!r.node->chain)
+    co_return fail(errc::no_network, "The node has no chain. Start it with --chain or --devnet.");
+  deal_sources found;
+  for (const auto& each : ids) {
+    WEIR_CO_TRY(const auto id, parse_number(each.string()));
+    if (id >= first_warm_deal_id)
+      co_return fail(errc::invalid_argument, "A warm copy names no root, so it cannot be imported.", each.string());
+    WEIR_AWAIT(const auto on_chain, r.ask(ask_time, r.node->chain, chain::get_deal{deal_id{id}}));
+    const auto root = cid::parse(on_chain.label);
+    if (!root || root->hash_code() == hash_code::identity)
+      co_return fail(errc::invalid_argument, "The deal's label is not the CID of its data.", each.string());
+    if (!found.root.empty() && found.root != *root)
+      co_return fail(errc::invalid_argument, "The deals must all have the same label.", each.string());
+    found.root = *root;
+    WEIR_CO_TRY(const auto known, r.newest()->find<provider>(on_chain.provider));
+    WEIR_AWAIT(const auto miner, r.ask(ask_time, r.node->chain, chain::get_miner{on_chain.provider}));
+    const auto holder = known ? known->value : with_chain_entry({}, miner);
+    found.gateways.append_range(filecoin::base_urls(holder.multiaddrs).value_or({}));
+  }
+  if (found.gateways.empty())
+    co_return fail(errc::precondition, "No provider of these deals has an HTTP address.");
+  co_return found;
+}
+
+/// The data becomes a pin of the user, which gets copies of its own. The deals are not taken over.
+task<json::value> import_deal(const request& r) {
+  WEIR_AWAIT(const auto sources, find_deal_sources(r));
+  auto as_pin = r;
+  set(as_pin.body, "cid", sources.root.text());
+  set(as_pin.body, "origins", json::array_of(sources.gateways));
+  WEIR_AWAIT(const auto pin_status, add_pin(as_pin, 409));
+  if (is_already_sent(pin_status))
+    co_return pin_status;
+  const auto& request_id = pin_status["requestid"].text;
+  const auto id = pinning::content_of_request(request_id);
+  WEIR_AWAIT(const auto fetched, r.ask(ipfs::await_fetch_request{{id}}));
+  if (fetched.state != fetch_state::done) {
+    WEIR_AWAIT_CHECK(r.ask(ipfs::remove_pin_object_request{{request_id}}));
+    co_return refuse(r, errors::retrievals_failed, fetched.problem.message);
+  }
+  WEIR_CO_TRY(const auto made, r.newest()->get<content>(content_id{id}));
+  WEIR_AWAIT(const auto self, own_peer::load(r));
+  co_return added_json(r, made.value, self);
+}
+
 } // namespace upload_api
 
 routes upload_routes() {
@@ -292,8 +352,7 @@ routes upload_routes() {
       {"POST /content/add-car", level::upload, add_car, 200, true},
       {"POST /content/add-ipfs", level::upload, add_ipfs, 202},
       {"POST /content/create", level::upload, create},
-      {"POST /content/importdeal", level::upload,
-       [](const request&) { return not_implemented("Take over existing deals with `weir ffs push --import-deal`."); }},
+      {"POST /content/importdeal", level::upload, import_deal},
   };
 }
 

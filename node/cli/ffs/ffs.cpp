@@ -2,6 +2,7 @@
 #include "node/cli/confirmation.hpp"
 #include "node/cli/ffs/ffs_shared.hpp"
 #include "node/cli/filecoin/warm.hpp"
+#include "node/cli/support/copy_texts.hpp"
 #include "node/cli/support/credential_output.hpp"
 
 namespace weir::cli {
@@ -41,18 +42,20 @@ result<int> rm_instance(context& c, const api_request& request) {
     return instance.error();
   std::map<std::string, std::uint64_t> counts;
   std::vector<std::string> left;
+  std::vector<json::value> deals;
   // An instance whose deletion was interrupted may no longer show these.
   for (const char* list : {"/cids", "/tokens", "/webhooks", "/deals", "/wallets"})
     (void)c.node().each(request.path + list, {}, [&](const json::value& item) {
-      const auto* const key = item["kind"].text == "warm" ? "warm" : list;
-      counts[key] += !item.has("provider") || item["state"].text == "active" ? 1 : 0;
+      ++counts[list];
+      if (item.has("copy"))
+        deals.push_back(item);
       if (item.has("addr") && (item["balance"].text != "0" || item["escrow"].text != "0"))
         left.push_back(fill("address {addr} with {balance:fil} and {escrow:fil} in escrow. `weir wallet ls --all` "
                             "lists it, and `weir wallet send --wallet {addr}` moves the funds",
                             item));
       return true;
     });
-  left.push_back(copies_left_text(counts["/deals"], counts["warm"]));
+  left.append_range(copies_left(deals));
   const auto removed = fill("the instance '{name}' with {usage.bytes:size} of data, ", instance.value_or({}))
                        + counted(counts["/cids"], "CID") + ", " + counted(counts["/tokens"], "token") + " and "
                        + counted(counts["/webhooks"], "webhook");
@@ -63,15 +66,6 @@ result<int> rm_instance(context& c, const api_request& request) {
 }
 
 } // namespace
-
-std::string copies_left_text(std::uint64_t deals, std::uint64_t warm_copies) {
-  const auto of_market = counted(deals, "active deal") + "; deals run until they expire";
-  if (warm_copies == 0)
-    return of_market;
-  return (deals == 0 ? "" : of_market + ", and ") + std::to_string(warm_copies)
-         + (warm_copies == 1 ? " warm copy" : " warm copies")
-         + " until the node has removed them, which ends their rent";
-}
 
 std::vector<command> ffs_commands() {
   std::vector<command> all{

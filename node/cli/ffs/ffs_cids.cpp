@@ -2,6 +2,7 @@
 #include "node/cli/ffs/ffs_shared.hpp"
 #include "node/cli/store/add_tree.hpp"
 #include "node/cli/store/downloads/output.hpp"
+#include "node/cli/support/copy_texts.hpp"
 
 #include <algorithm>
 #include <ostream>
@@ -11,21 +12,13 @@ namespace weir::cli {
 
 namespace {
 
-std::uint64_t active_deals(const json::value& entry, bool is_warm) {
-  return std::ranges::count_if(entry["proposals"].items, [is_warm](const json::value& d) {
-    return d["state"].text == "active" && (d["kind"].text == "warm") == is_warm;
-  });
-}
-
 /// For `ffs remove` and `ffs replace`.
 result<int> remove_cid(context& c, const api_request& request) {
   const bool dry_run = c.given().has("dry-run"), replaces = request.verb == "POST";
   const auto entry = c.node().get(cid_path(c)); // a token may store without reading
-  std::vector<std::string> left;
   if (!entry && dry_run)
     return entry.error();
-  if (entry && ((*entry)["storage"].text != "warm" || active_deals(*entry, false) + active_deals(*entry, true) > 0))
-    left.push_back(copies_left_text(active_deals(*entry, false), active_deals(*entry, true)));
+  const auto left = copies_left(entry.value_or({})["proposals"].items);
   if (dry_run && !replaces && !fill("{config.hot.enabled:yes}{config.cold.enabled:yes}", *entry).empty())
     return fail(
         errc::precondition,
@@ -50,7 +43,9 @@ void print_cid_summary(context& c, const json::value& e) {
   c.line("  verdict  " + verdict_text(e));
   c.line("  hot      " + fill(e["hot"]["enabled"].boolean() ? "{size:size} in layer {layer}" : "not stored", e["hot"])
          + desired("hot"));
-  c.line("  cold     " + counted(active_deals(e, false) + active_deals(e, true), "active deal")
+  const auto active =
+      std::ranges::count(e["proposals"].items, "active", [](const json::value& d) { return d["state"].text; });
+  c.line("  cold     " + counted(active, "active deal")
          + (cold["enabled"].boolean() ? fill(", {repFactor} wanted", cold) : desired("cold")));
   c.line(e["storage"].text == "warm" ? "  storage  warm, which is rented and needs no renewal"
                                      : fill("  renew    {cold.renew:yesno}", wanted));
@@ -60,14 +55,9 @@ void print_cid_summary(context& c, const json::value& e) {
       c.line(fill((*job)["err"]["message"].text.empty() ? "  job      {id}  {state}"
                                                         : "  job      {id}  {state}: {err.message}",
                   *job));
-  const auto began = chain_began(c);
-  print_table(c,
-              {{"PROVIDER", "{provider}"},
-               {"DEAL", "{id}"},
-               {"STATE", "{state}"},
-               day_column("START", "start", began),
-               day_column("END", "end", began)},
-              e["proposals"].items, "  ");
+  std::vector<column> columns{{"PROVIDER", "{provider}"}, {"DEAL", "{id}"}, {"STATE", "{state}"}};
+  columns.append_range(term_columns(chain_began(c)));
+  print_table(c, columns, e["proposals"].items, "  ");
 }
 
 result<int> get_hot(context& c) {

@@ -30,7 +30,4 @@ std::vector<command> ffs_record_commands();
 std::vector<command> ffs_wallet_commands();
 std::vector<command> ffs_webhook_commands();
 
-/// What a removal leaves with providers.
-std::string copies_left_text(std::uint64_t deals, std::uint64_t warm_copies);
-
 } // namespace weir::cli

@@ -154,15 +154,23 @@ std::string cheaper_storage_text(const json::value& estimate) {
 }
 
 void print_estimate(context& c, const json::value& e) {
-  for (const char* pattern :
-       {"data      {size:size}", "pieces    {pieces}, {paddedSize:size} in all",
-        "padding   {padding:size} ({paddingPercent} %)", "copies    {copies}", "upload    {uploadBytes:size}"})
-    c.line(fill(pattern, e));
-  const bool has_market_cost = !e.has("warm") || e["cost"].text != "0";
-  if (has_market_cost)
-    c.line("cost      " + fil_of(e["cost"]) + " for " + duration_of(e) + ", without gas");
-  if (e.has("warm"))
-    c.line("rent      " + usdfc_of(e["warm"]["rent"]) + " a month");
+  const auto has_kind = [&e](const char* kind) {
+    return std::ranges::any_of(e["terms"].items, [kind](const json::value& each) { return each["kind"].text == kind; });
+  };
+  const bool has_market_cost = has_kind("market");
+  c.line(fill("data      {size:size}", e));
+  if (has_kind("vault"))
+    c.line(fill("vaults    {copies}", e));
+  else
+    for (const char* pattern :
+         {"pieces    {pieces}, {paddedSize:size} in all", "padding   {padding:size} ({paddingPercent} %)",
+          "copies    {copies}", "upload    {uploadBytes:size}"})
+      c.line(fill(pattern, e));
+  for (const auto& terms : e["terms"].items)
+    c.line(fill(terms["period"].text == "month"  ? "rent      {priceText}"
+                : terms["period"].text == "term" ? "cost      {priceText}, without gas"
+                                                 : "cost      {priceText}",
+                terms));
   if (e["warm"].has("locked") && e["warm"]["locked"].text != "0") {
     c.line("fees      up to " + usdfc_of(e["warm"]["fees"]) + ", once");
     c.line("locked    " + usdfc_of(e["warm"]["locked"]) + " of the deposit");

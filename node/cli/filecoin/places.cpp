@@ -1,6 +1,7 @@
 // piece, deal and provider: ls and show; piece approve; deal resolve.
 #include "node/cli/filecoin/warm.hpp"
 #include "node/cli/support/api_command.hpp"
+#include "node/cli/support/copy_texts.hpp"
 
 #include <set>
 
@@ -18,14 +19,10 @@ std::string piece_deals(const json::value& p) {
 }
 
 result<int> deal_ls(context& c, const api_request& request) {
-  const auto began = c.json() ? 0 : chain_began(c);
-  return as_table({{"DEAL", "{uuid}"},
-                   {"ID", "{id}"},
-                   {"PROVIDER", "{provider}"},
-                   {"STATE", "{state}"},
-                   day_column("START", "start", began),
-                   day_column("END", "end", began),
-                   {"PIECE", "{piece:short}"}})(c, request);
+  std::vector<column> columns{{"DEAL", "{uuid}"}, {"ID", "{id}"}, {"PROVIDER", "{provider}"}, {"STATE", "{state}"}};
+  columns.append_range(term_columns(c.json() ? 0 : chain_began(c)));
+  columns.emplace_back("PIECE", "{piece:short}");
+  return as_table(std::move(columns))(c, request);
 }
 
 result<int> deal_resolve(context& c, const api_request& request) {

@@ -4,6 +4,7 @@
 #include "adapters/json/build.hpp"
 #include "adapters/json/writer.hpp"
 #include "node/cli/store/wait.hpp"
+#include "node/cli/support/copy_texts.hpp"
 
 #include <algorithm>
 
@@ -59,13 +60,7 @@ std::string check_text(const json::value& d) {
                                                    : "unchecked";
   if (!d["keepUnsealed"].boolean())
     text += ", sealed-only";
-  if (d["faultySince"].i64().value_or(-1) >= 0)
-    text += d["kind"].text == "warm" ? ", proof missing" : ", faulty sector";
-  if (d["warm"]["unpaid"].boolean())
-    text += ", rent unpaid";
-  if (!d["sameOperatorAs"].text.empty())
-    text += ", same operator as " + d["sameOperatorAs"].text;
-  return d["writtenOff"].boolean() ? text + ", not counted" : text;
+  return d["copy"]["doubts"].text.empty() ? text : text + ", " + d["copy"]["doubts"].text;
 }
 
 void show_deals(context& c, const json::value& content) {
@@ -73,11 +68,10 @@ void show_deals(context& c, const json::value& content) {
   const auto& deals = content["deals"].items;
   std::vector<column> columns{{"PROVIDER", "{provider}"},
                               {"DEAL", [](const json::value& d) { return is_warm_deal(d) ? "warm" : fill("{id}", d); }},
-                              {"STATE", "{state}"},
-                              day_column("START", "start", began),
-                              day_column("END", "end", began),
-                              day_column("CHECKED", "checkedAt", began),
-                              {"RETRIEVAL", check_text}};
+                              {"STATE", "{state}"}};
+  columns.append_range(term_columns(began));
+  columns.push_back(day_column("CHECKED", "checkedAt", began));
+  columns.emplace_back("RETRIEVAL", check_text);
   if (std::ranges::any_of(deals, is_warm_deal))
     columns.emplace_back(
         "LAST PROOF", [day = day_column("", "provenAt", began).cell](const json::value& d) { return day(d["warm"]); });
@@ -164,7 +158,7 @@ int for_each_content(context& c, const std::string& id, const std::function<stat
 
 /// Sends the request unless this is a dry run, and reports it.
 status remove_content_data(context& c, const json::value& content, const std::string& action,
-                           const std::string& removed, const std::string& deals) {
+                           const std::string& removed, std::vector<std::string> left) {
   if (!c.given().has("dry-run")) {
     WEIR_TRY(auto answer,
              c.node().send(action.empty() ? "DELETE" : "POST", "/contents/" + coded(content["id"].text) + action,
@@ -172,9 +166,6 @@ status remove_content_data(context& c, const json::value& content, const std::st
     if (c.json())
       c.object(answer);
   }
-  const auto active =
-      std::ranges::count(content["deals"].items, "active", [](const json::value& d) { return d["state"].text; });
-  std::vector left{counted(active, "active deal") + "; " + deals};
   for (const auto& id : content["pieces"].items)
     if (const auto piece = c.node().get("/pieces/" + coded(id.text));
         piece && (*piece)["local"].boolean() && (*piece)["contents"].u64() > 1U)
@@ -190,10 +181,7 @@ status remove_content_data(context& c, const json::value& content, const std::st
 /// Reads the content again, because a listing lacks the old versions that go with it.
 status remove_with_paths(context& c, const json::value& listed) {
   WEIR_TRY(const auto content, c.node().get("/contents/" + coded(listed["id"].text)));
-  return remove_content_data(c, content, "", "",
-                             std::ranges::any_of(content["deals"].items, is_warm_deal)
-                                 ? "warm copies are removed once no content needs their piece"
-                                 : "deals run until they expire and are not renewed");
+  return remove_content_data(c, content, "", "", copies_left(content["deals"].items, content["vaultCopies"].items));
 }
 
 /// The lookup of names passes ID/PATH for a file whose content other paths have too. Those stay.
@@ -309,7 +297,11 @@ int offload_contents(context& c, const std::string& id) {
     if (c.given().has("dry-run") && content["state"].text != "active")
       return fail(errc::precondition, "A content can be offloaded only when all its deals are active.",
                   copies_text(has_only_vaults(c.node()), content));
-    return remove_content_data(c, content, "/offload", "the local copy of ", "deals are still repaired and renewed");
+    const auto active =
+        std::ranges::count(content["deals"].items, "active", [](const json::value& d) { return d["state"].text; });
+    const auto left = active == 0 ? "the copies in vaults" : counted(active, "active deal");
+    return remove_content_data(c, content, "/offload", "the local copy of ",
+                               {left + "; a lost copy is still replaced"});
   });
 }
 

@@ -163,6 +163,8 @@ result<int> change_one(context& c, const std::string& argument, bool offloads) {
            + shell_word(out) + (c.given().has("owner") ? " --owner " + shell_word(c.given().get("owner")) : "")
            + "` writes it.");
   }
+  if (offloads && c.given().has("dry-run") && !c.given().has("force"))
+    c.note("A dry run does not check the other copies. The offload does, and is refused unless they are enough.");
   if (!name.is_dag())
     return group_change{c, offloads}.run(name);
   return offloads ? offload_contents(c, name.id) : restore_contents(c, name.id);

@@ -144,7 +144,7 @@ result<std::string> status_object(client& node, const json::value& content) {
   for (const auto& d : content["deals"].items) {
     w.begin_object();
     for (auto name : {"id", "uuid", "provider", "state", "piece", "check", "checkedAt", "checkProblem", "faultySince",
-                      "sameOperatorAs", "writtenOff", "alert", "bytesServed", "fateUnknown", "kind", "warm"})
+                      "sameOperatorAs", "writtenOff", "alert", "bytesServed", "fateUnknown", "kind", "warm", "copy"})
       w.key(name).raw(d[name].dump());
     w.key("startEpoch").raw(d["start"].dump()).key("endEpoch").raw(d["end"].dump()).end_object();
   }

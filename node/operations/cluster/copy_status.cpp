@@ -1,6 +1,7 @@
 #include "node/operations/cluster/copy_status.hpp"
 
 #include "actors/cluster/members/member_service.hpp"
+#include "actors/cluster/pins/content_moves.hpp"
 #include "actors/health/conditions/cluster_survey.hpp"
 #include "actors/model/contents/same_cid.hpp"
 #include "actors/model/replicas/batches.hpp"
@@ -295,6 +296,11 @@ operations table() {
           "cluster.rebalance", "POST /cluster/rebalance", allow::admin,
           "Move copies to the members that they would go to today, by tags and free space.",
           {.description = "The copies move in the background. GET /cluster/health shows the progress."}),
+      define<cluster::move_contents_request>(
+          "cluster.move", "POST /cluster/move", allow::admin,
+          "Give a member a copy of some contents, in place of another member's.",
+          {.description = "The contents that share their pieces move too, in the background. A later repair or "
+                          "rebalancing may move them again."}),
       define<health>("cluster.health", "GET /cluster/health", allow::admin,
                      "Show the members' health and disks, and the progress of replication."),
   };

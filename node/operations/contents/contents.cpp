@@ -4,6 +4,9 @@
 #include "actors/model/checks/requests.hpp"
 #include "actors/model/cluster/context.hpp"
 #include "actors/model/contents/old_place.hpp"
+#include "actors/model/contents/rollup_rules.hpp"
+#include "actors/model/deals/piece_copies.hpp"
+#include "actors/model/deals/plan.hpp"
 #include "actors/model/gate/offload_policy.hpp"
 #include "actors/store/content/local_copy_service.hpp"
 #include "actors/support/types.hpp"
@@ -22,7 +25,14 @@ result<content_with_placements> get(const context& c, const get_request& q) {
   WEIR_TRY(auto joined, deal_lookup(*r, local_operator, evidence_for(c, q.at)).join(std::move(found)));
   WEIR_TRY(joined.paths, paths_of(*r, joined.id));
   WEIR_TRY(auto old_versions, old_versions_of(*r, joined.id));
-  return content_with_placements{std::move(joined), places.readable(), std::move(old_versions)};
+  content_with_placements shown{std::move(joined), places.readable(), std::move(old_versions)};
+  if (!c.who.admin)
+    return shown;
+  for (const auto& id : shown.pieces) {
+    WEIR_TRY(const auto in_vaults, describe_vault_copies(*r, id));
+    shown.vault_copies.append_range(in_vaults);
+  }
+  return shown;
 }
 
 struct change_request : content_request {
@@ -35,15 +45,33 @@ struct change_request : content_request {
   }
 };
 
+/// The rollup records the state that follows from a higher number of copies only after the response.
+result<content> with_present_state(const records::reader& state, content changed) {
+  if (changed.state != content_state::active)
+    return changed;
+  WEIR_TRY(const auto places, places_of(state, changed.id));
+  std::vector<deal_tally> parts;
+  for (const auto& at : places.readable()) {
+    WEIR_TRY(const auto copies, copies_of_piece(state, at.piece));
+    parts.push_back(tally(deals_for(changed.terms.own ? changed.id : content_id{}, copies)));
+  }
+  changed.state = station(changed.state, changed.copies, parts);
+  return changed;
+}
+
 task<assessed_content> with_verdict(const context& c, task<content> change) {
   WEIR_AWAIT(auto changed, std::move(change));
   co_return assessed_content::of(c, std::move(changed));
 }
 
 task<assessed_content> change(const context& c, const change_request& q) {
-  WEIR_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
-  return with_verdict(
-      c, c.ask(ask_time, c.node->actors.content, change_content{found.owner, found.id, q.copies.value_or(0), q.name}));
+  WEIR_CO_TRY(const auto found, find_content(c.who, *c.newest(), q.id));
+  const change_content wanted{found.owner, found.id, q.copies.value_or(0), q.name};
+  WEIR_AWAIT(auto changed, c.ask(ask_time, c.node->actors.content, wanted));
+  if (changed.copies > found.copies) {
+    WEIR_CO_TRY(changed, with_present_state(*c.newest(), changed));
+  }
+  co_return assessed_content::of(c, std::move(changed));
 }
 
 task<assessed_content> offload(const context& c, const offload_request& q) {
@@ -136,9 +164,9 @@ operations table() {
                   "Show a content with its deals, pieces and placements."),
       define<change>("contents.change", "PATCH /contents/{id}", allow::writer,
                      "Rename a content or change its number of copies."),
-      define<send<remove_request, remove_content>>("contents.remove", "DELETE /contents/{id}", allow::writer,
-                                                   "Remove a content.",
-                                                   {.description = "Its deals run to their end and are not renewed."}),
+      define<send<remove_request, remove_content>>(
+          "contents.remove", "DELETE /contents/{id}", allow::writer, "Remove a content.",
+          {.description = "`copy.removal` of each deal says what becomes of it."}),
       define<offload>("contents.offload", "POST /contents/{id}/offload", allow::writer,
                       "Delete the local copy of a fully replicated content.",
                       {.description = "Two operators, or the only one, must pass a retrieval check first."})

@@ -1,5 +1,6 @@
 #pragma once
 // The requests that read or change one content.
+#include "actors/model/verdict/copy_description.hpp"
 #include "node/operations/contents/content_list.hpp"
 #include "node/operations/contents/content_paths.hpp"
 
@@ -8,11 +9,13 @@ namespace weir::api::content_ops {
 struct content_with_placements : content_with_deals {
   std::vector<placement> placements;
   std::vector<old_version_path> old_versions{};
+  std::vector<copy_description> vault_copies{};
   void describe(schema::builder& f) {
     content_with_deals::describe(f);
     f.named("ContentWithPlacements");
     f("placements", placements);
     f("oldVersions", old_versions, "The old versions in collections that have it.");
+    f("vaultCopies", vault_copies, "The vaults' files of its pieces. Only the operator sees them.");
   }
 };
 

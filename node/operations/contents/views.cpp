@@ -2,6 +2,7 @@
 
 #include "actors/model/grade/copy_grade.hpp"
 #include "actors/model/pieces/piece_privacy.hpp"
+#include "actors/model/verdict/copy_description.hpp"
 
 #include <algorithm>
 
@@ -30,6 +31,7 @@ void deal_brief::describe(schema::builder& f) {
   f("fateUnknown", fate_unknown);
   f("kind", kind);
   f("warm", warm);
+  describe_copy_field(f, *this);
   f.rpc_only_from_here();
   f.record<deal>(*this);
 }

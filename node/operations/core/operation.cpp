@@ -28,6 +28,7 @@ namespace weir::api {
   X(estimate)                                                                                                          \
   X(piece)                                                                                                             \
   X(deal)                                                                                                              \
+  X(deal_refresh)                                                                                                      \
   X(provider)                                                                                                          \
   X(provider_profile)                                                                                                  \
   X(store)                                                                                                             \

@@ -7,8 +7,10 @@
 #include "actors/model/datasets/dataset_records.hpp"
 #include "actors/model/datasets/ranking.hpp"
 #include "actors/model/datasets/replications.hpp"
+#include "actors/model/deals/piece_copies.hpp"
 #include "actors/model/deals/requests.hpp"
 #include "actors/model/encryption/encryption_rules.hpp"
+#include "actors/model/vaults/vault_records.hpp"
 #include "actors/model/warm/dataset_storage.hpp"
 #include "actors/model/warm/funds.hpp"
 #include "actors/model/warm/payer.hpp"
@@ -227,6 +229,22 @@ result<estimate_view> compute(const context& c, const subject& what, const estim
         budgets::user_budget_exceeded({c.who.owner, own->limit, own->period}, own->spent, view.cost).message};
   if (view.rent)
     WEIR_CHECK(add_warm_estimate(c, *state, view));
+  if (!view.rent || view.market_bytes != 0)
+    view.terms.push_back(copy_terms::of_market(view.market_bytes, view.cost, view.duration));
+  if (view.rent)
+    view.terms.push_back(copy_terms::of_warm(view.rented_bytes, *view.rent));
+  return view;
+}
+
+/// Each vault gets a copy, and none has a price.
+result<estimate_view> estimate_in_vaults(const context& c, const subject& what) {
+  WEIR_TRY(const auto all, c.newest()->list<vaults::vault>());
+  estimate_view view;
+  view.copies = static_cast<std::uint32_t>(all.size());
+  for (const auto& each : what.batches->front())
+    view.size += each.size;
+  const auto keeps_all = [](const auto& row) { return row.value.keeps_all; };
+  view.terms.push_back(copy_terms::of_vault(view.size * view.copies, std::ranges::all_of(all, keeps_all)));
   return view;
 }
 
@@ -310,6 +328,14 @@ task<cost_estimate> estimate_other_kind(const context& c, estimate_request q, bo
 }
 
 task<estimate_view> estimate(const context& c, const estimate_request& q) {
+  WEIR_CO_TRY(const bool is_in_vaults, needs_vault(*c.newest()));
+  if (is_in_vaults && (q.copies || q.storage != storage_choice::inherit || !q.providers.empty()))
+    co_return fail(errc::no_network, "A node without a network has one copy in each vault. Leave out the number of "
+                                     "copies, the kind of storage and the providers.");
+  if (is_in_vaults) {
+    WEIR_CO_TRY(const auto what, subject_of(c, q, *c.newest()));
+    co_return estimate_in_vaults(c, what);
+  }
   WEIR_CO_CHECK(require_asks(c));
   const auto fil_price = warm::parse_usdfc(q.fil_price.empty() ? "1 USDFC" : q.fil_price);
   if (!fil_price || fil_price->negative())

@@ -2,6 +2,7 @@
 // The request for an estimate of what storing would cost, and its response.
 #include "actors/accounts/users/budgets.hpp"
 #include "actors/filecoin/deals/maker/estimate.hpp"
+#include "actors/model/verdict/copy_description.hpp"
 #include "node/operations/contents/uploads.hpp"
 
 namespace weir::api::estimate_ops {
@@ -56,6 +57,7 @@ struct estimate_view : cost_estimate {
   std::optional<weir::problem> obstacle;
   std::optional<warm_estimate> in_warm_storage;
   std::optional<cheaper_storage> cheaper;
+  std::vector<copy_terms> terms{};
   void describe(schema::builder& f) {
     f.named("Estimate");
     f("size", size);
@@ -73,6 +75,8 @@ struct estimate_view : cost_estimate {
     f("problem", obstacle);
     f("warm", in_warm_storage, "What the warm copies cost. `cost` and `budget` do not include them.").omit_empty();
     f("cheaper", cheaper, "The other kind of storage, if it costs less over `duration` at `filPrice`.").omit_empty();
+    f("terms", terms, "For each kind of copy that it gets: the size and the price of all those copies together.")
+        .since(10);
   }
 };
 

@@ -1,4 +1,5 @@
 // The deals and retrievals of FFS instances, independent of jobs.
+#include "actors/model/verdict/copy_description.hpp"
 #include "node/operations/core/known_cid.hpp"
 #include "node/operations/core/pages.hpp"
 #include "node/operations/ffs/deal_feed.hpp"
@@ -9,6 +10,7 @@ namespace weir::schema {
 void describe(builder& f, ffs::deal_record& r) {
   f.named("DealRecord");
   f.record(r.what);
+  describe_copy_field(f, r.what);
   f("instance", r.instance);
   f("cid", r.cid);
   f("updated", r.updated, "When the record last changed.");

@@ -5,7 +5,7 @@ import random
 import urllib.parse
 import urllib.request
 
-from support.clients.estuary import LEVEL_OF, NOT_IMPLEMENTED, Estuary, form, succeeded
+from support.clients.estuary import LEVEL_OF, NOT_IMPLEMENTED, OF_UPKEEP, Estuary, form, succeeded
 from support.harness import DEADLINE, check, devnet_node, run_tests
 from support.ipfs.swarm import swarm_node
 
@@ -331,7 +331,7 @@ def every_route_answers_and_users_see_only_their_own(folder):
         network(admin, peer)
         claims(api, alice, bob, admin)
         administration(admin, big)
-    untested = LEVEL_OF.keys() - NOT_IMPLEMENTED - succeeded
+    untested = LEVEL_OF.keys() - NOT_IMPLEMENTED - OF_UPKEEP - succeeded
     check(not untested, f"never succeeded: {sorted(untested)}")
 
 

@@ -118,7 +118,7 @@ export function estimate(bucket) {
   const paddedSize = Math.max(2 ** 28, 2 ** Math.ceil(Math.log2(bucket.size)))
   const paddingPercent = Math.floor(100 - (100 * bucket.size) / paddedSize)
   const providers = [0, 1, 2, 3, 4, 5].map((i) => ({ id: `t0100${i}` }))
-  return { size: bucket.size, copies: 6, paddedSize, paddingPercent, uploadBytes: 6 * paddedSize, cost: '6500000000000000000', duration: 518400, needsApproval: paddingPercent > 90, providers, problem: null, budget: null }
+  return { size: bucket.size, copies: 6, paddedSize, paddingPercent, uploadBytes: 6 * paddedSize, cost: '6500000000000000000', duration: 518400, terms: [{ priceText: '6.5 FIL for 180d', termText: '180d' }], needsApproval: paddingPercent > 90, providers, problem: null, budget: null }
 }
 
 export function flow(world, window) {

@@ -51,6 +51,7 @@ export class World {
     this.clock += 1700
     for (const { table, key, record } of changes) {
       if (record && table === 'contents') record.verdict = verdictOf(record)
+      if (record && table === 'deals') record.copy = copyOf(record)
       if (record) this.tables[table].set(key, record)
       else this.tables[table].delete(key)
     }
@@ -261,4 +262,11 @@ export class World {
       }
     return tables
   }
+}
+
+/** The node's description of a market deal. */
+function copyOf(d) {
+  const isOver = ['rejected', 'failed', 'slashed'].includes(d.state)
+  const state = isOver || d.state === 'expired' ? 'ended' : d.state === 'active' ? 'sound' : 'pending'
+  return { kind: 'market', size: d.paddedSize, priceText: '0.0000037296 FIL for 518d', state, end: isOver ? -1 : d.end, removal: 'Providers keep their copies until the deals expire.', outlastsRemoval: true }
 }

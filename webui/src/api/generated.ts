@@ -593,6 +593,7 @@ export type ContentWithPlacements = {
   paths: CollectionPath[] // Its current paths in collections.
   placements: Placement[]
   oldVersions: OldVersionPath[] // The old versions in collections that have it.
+  vaultCopies: CopyDescription[] // The vaults' files of its pieces. Only the operator sees them.
 }
 
 export type Copy = {
@@ -604,6 +605,38 @@ export type Copy = {
   problem: Problem // Why the last fetch failed.
   attempts: number
   changed: number
+}
+
+export type CopyDescription = {
+  kind: 'market' | 'warm' | 'vault'
+  size: number // The bytes that are paid for, or that a vault's file has.
+  attoAmount: string // The price in 10^-18 of `unit`, for each `period`.
+  unit: string // FIL or USDFC; empty for a vault.
+  period: string // `term` or `month`; empty for a vault.
+  priceText: string // The price with its unit and period.
+  term: number // In epochs; 0 for a copy that stays until it is removed.
+  termText: string
+  removal: string // A sentence on what a removal of the data does to such copies.
+  outlastsRemoval: boolean // It stays for a time after the data is removed.
+  holder: string // The provider's address, or the vault's name.
+  piece: string
+  state: 'pending' | 'sound' | 'in-doubt' | 'ended' // A copy in doubt may not count. The age of its checks and proofs is left out.
+  doubts: string // What is wrong with it, besides a failed read or retrieval check.
+  start: number // -1 for a vault, for a copy that has failed, and until a warm one is on chain.
+  end: number // -1 while it has none.
+}
+
+export type CopyTerms = {
+  kind: 'market' | 'warm' | 'vault'
+  size: number // The bytes that are paid for, or that a vault's file has.
+  attoAmount: string // The price in 10^-18 of `unit`, for each `period`.
+  unit: string // FIL or USDFC; empty for a vault.
+  period: string // `term` or `month`; empty for a vault.
+  priceText: string // The price with its unit and period.
+  term: number // In epochs; 0 for a copy that stays until it is removed.
+  termText: string
+  removal: string // A sentence on what a removal of the data does to such copies.
+  outlastsRemoval: boolean // It stays for a time after the data is removed.
 }
 
 export type CreatedApiKey = {
@@ -884,6 +917,7 @@ export type Deal = {
   checkEndedAt: number
   failuresBeforeCheck: number
   missingSince: number
+  copy?: CopyDescription // Its price, term and state, in the form that all kinds of copies share.
 }
 
 export type DealBrief = {
@@ -908,6 +942,7 @@ export type DealBrief = {
   fateUnknown: boolean
   kind: DealKind
   warm: WarmCopy
+  copy?: CopyDescription // Its price, term and state, in the form that all kinds of copies share.
 }
 
 export type DealKind = 'market' | 'warm'
@@ -963,6 +998,7 @@ export type DealRecord = {
   checkEndedAt: number
   failuresBeforeCheck: number
   missingSince: number
+  copy?: CopyDescription // Its price, term and state, in the form that all kinds of copies share.
   instance: string
   cid: string
   updated: number // When the record last changed.
@@ -1044,6 +1080,7 @@ export type Estimate = {
   problem: Problem | null
   warm?: WarmEstimate // What the warm copies cost. `cost` and `budget` do not include them.
   cheaper?: CheaperStorage // The other kind of storage, if it costs less over `duration` at `filPrice`.
+  terms: CopyTerms[] // For each kind of copy that it gets: the size and the price of all those copies together.
 }
 
 export type Event = {

@@ -3,7 +3,7 @@
 import type * as api from './generated'
 
 export type {
-  Attention, Bucket, Change, ContentState, Deal, DealState, Estimate, Flow, FoundEntry, Page, Pin, Placement, Problem, Rejection,
+  Attention, Bucket, Change, ContentState, CopyDescription, Deal, DealState, Estimate, Flow, FoundEntry, Page, Pin, Placement, Problem, Rejection,
   Selection, Session, Sum, Summary, Transaction, Wallet,
 } from './generated'
 

@@ -6,6 +6,7 @@ import type { Content } from '../api/types'
 import { closeDialog, Dialog } from '../parts/dialog'
 import { useSubmit } from '../parts/submit'
 import { say } from '../parts/toast'
+import { removalTexts } from '../words/copies'
 import { isStaged } from '../words/names'
 import { shown } from '../words/shown'
 
@@ -42,7 +43,7 @@ export function ChangeContent({ content }: { content: Content }) {
         </label>}
         {!isStaged(content) && <p class="quiet">
           {fewer
-            ? 'Existing deals run until they expire. Surplus deals are not replaced or renewed.'
+            ? ['Surplus copies are not replaced or renewed.', ...removalTexts(content.deals ?? [])].join(' ')
             : 'Raising the number proposes new deals immediately for every piece that holds this content.'}
         </p>}
         {error && <p class="problem" role="alert">{error}</p>}

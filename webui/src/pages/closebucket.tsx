@@ -10,7 +10,7 @@ import { useSubmit } from '../parts/submit'
 import { Bytes, Command, Facts } from '../parts/text'
 import { say } from '../parts/toast'
 import { ProblemLine } from '../parts/trouble'
-import { count, fil, held } from '../words/amounts'
+import { count, held, usdfc } from '../words/amounts'
 import { bucketTitle } from '../words/names'
 import { weir } from '../words/shell'
 import { exactSpan } from '../words/time'
@@ -26,9 +26,10 @@ function EstimateFacts({ estimate: e }: { estimate: Estimate }) {
     <>
       <Facts
         rows={[
-          ['Estimated cost', <><b title={fil(e.cost)}>{held(e.cost)}</b> <span class="quiet">at current prices, excluding gas</span></>],
+          ['Estimated cost', <><b>{e.terms.map((t) => t.priceText).join(', and ')}</b> <span class="quiet">at current prices, excluding gas</span></>],
+          ...(e.warm ? [['Fees', `Up to ${usdfc(e.warm.fees)}, once`] as [string, string]] : []),
           ['Copies', count(e.copies)],
-          ['Deal duration', span(e.duration)],
+          ['Term', e.terms.map((t) => t.termText).join(', and ')],
           ['Data', <Bytes n={e.size} />],
           ['Padded size', <><Bytes n={e.paddedSize} /> <span class="quiet">({e.paddingPercent} % padding)</span></>],
           ['Total upload', <Bytes n={e.uploadBytes} />],

@@ -11,31 +11,16 @@ import type { Choice } from '../parts/menu'
 import { copy, say } from '../parts/toast'
 import { link } from '../routes'
 import { bytes, plural } from '../words/amounts'
+import { copiesAfterRemoval, removalTexts } from '../words/copies'
 import { isRemoved, isStaged } from '../words/names'
 import { weir } from '../words/shell'
 import { shown } from '../words/shown'
 import { ChangeContent } from './changecontent'
 import { NewPin } from './newpin'
 
-export function activeDeals(c: Content): number {
-  return (c.deals ?? []).filter((d) => d.state === 'active').length
-}
-
-/// Providers hold it by active deals; a split content is only as safe as its least held piece.
-function elsewhere(c: Content): string {
-  const n = activeDeals(c)
-  return n > 0
-    ? `${plural(n, 'active deal')}. Providers keep their copies until the deals expire, and anyone who knows the CID can retrieve the data.`
-    : 'Nothing. No provider has a copy.'
-}
-
-/// What a deletion leaves with others.
 function keptOf(c: Content): string[] {
-  const coming = (c.deals ?? []).filter((d) => d.state === 'published' || d.state === 'activated').length
-  return [
-    ...(coming === 0 || activeDeals(c) > 0 ? [elsewhere(c)] : []),
-    ...(coming > 0 ? [`${plural(coming, 'published deal')} awaiting activation. Published deals cannot be cancelled.`] : []),
-  ]
+  const left = copiesAfterRemoval('kept', c.deals ?? [], c.vaultCopies)
+  return left.length > 0 ? left : [removalTexts(c.deals ?? []).length > 0 ? 'Nothing.' : 'Nothing. No provider has a copy.']
 }
 
 /// The commands name it by its id: a CID means every content with these bytes.
@@ -44,7 +29,7 @@ export function askOffload(c: Content): void {
     <Confirm
       title={`Offload ${shown(c.name)}?`}
       lost={[`The local copy (${bytes(c.size)} in ${plural(c.files, 'file')}) is removed from this node.`]}
-      kept={[elsewhere(c), 'The content record and its replication target. You can restore the local copy from a provider.']}
+      kept={[`${plural((c.deals ?? []).filter((d) => d.state === 'active').length, 'active deal')}.`, 'The content record and its replication target. You can restore the local copy from a provider.']}
       verb="Offload"
       command={weir('offload', [c.id])}
       force={{ label: 'Offload anyway. I accept that the data may be unrecoverable.', command: weir('offload', [c.id], { force: true }) }}
@@ -70,6 +55,7 @@ export function askRemove(c: Content, then?: () => void): void {
       lost={[
         `The local copy (${bytes(c.size)} in ${plural(c.files, 'file')}) is removed, except for blocks that other contents share.`,
         ...(isStaged(c) ? [] : ['Lost deals are no longer replaced, and expiring deals are no longer renewed.']),
+        ...copiesAfterRemoval('lost', c.deals ?? []),
       ]}
       kept={keptOf(c)}
       name={c.name}

@@ -11,11 +11,11 @@ import { ProviderLink } from '../parts/providerlink'
 import { Bytes, Cid, Command, EpochTime, Facts, openEnd, When } from '../parts/text'
 import { hasProblem, ProblemLine, Trouble, Waiting } from '../parts/trouble'
 import { link } from '../routes'
-import { count, fil, usdfc } from '../words/amounts'
+import { count, fil } from '../words/amounts'
 import { dealStates, shortId, withShort } from '../words/names'
 import { weir } from '../words/shell'
 import { duration } from '../words/time'
-import { cameToNothing, priceOf } from './dealtable'
+import { cameToNothing } from './dealtable'
 
 const line = ['intended', 'proposed', 'published', 'activated', 'active'] as const
 
@@ -52,10 +52,10 @@ function WarmFacts({ d }: { d: Deal }) {
         ['Provider', <ProviderLink id={d.provider} />],
         ['Kind', 'Warm storage'],
         ['Piece', <Cid cid={d.piece} href={link('pieces', d.piece)} head={16} />],
-        ['Size', <Bytes n={d.warm.size} />],
+        ['Size', <Bytes n={d.copy?.size ?? 0} />],
         ['Last proof', <EpochTime epoch={d.warm.provenAt} />],
         ['Ends', d.end >= openEnd && d.state === 'active' ? 'Not while the rent is paid' : <EpochTime epoch={d.end} />],
-        ['Rent', `${usdfc(d.warm.rent)} a month, plus the provider's base rent`],
+        ['Rent', `${d.copy?.priceText}, plus the provider's base rent`],
         ['On chain', d.warm.dataSet > 0 ? `Set ${d.warm.dataSet}, piece ${d.warm.pieceId}` : 'Not yet'],
       ]}
     />
@@ -74,7 +74,7 @@ function DealFacts({ d }: { d: Deal }) {
         ['Starts', <EpochTime epoch={d.start} />],
         ['Ends', <EpochTime epoch={d.end} />],
         ['Price per epoch', fil(d.pricePerEpoch)],
-        ['Total price', fil(priceOf(d))],
+        ['Price', d.copy?.priceText],
         ['Provider collateral', fil(d.providerCollateral)],
         ['Verified', d.verified ? 'Yes' : 'No'],
         ['Sector', d.sectorStart >= 0 ? count(d.sector) : cameToNothing(d) ? 'None' : 'Not sealed yet'],

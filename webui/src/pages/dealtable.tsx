@@ -6,7 +6,6 @@ import { ProviderLink } from '../parts/providerlink'
 import { Bytes, Cid, EpochTime } from '../parts/text'
 import { hasProblem } from '../parts/trouble'
 import { link } from '../routes'
-import { fil, usdfc } from '../words/amounts'
 import { dealStates } from '../words/names'
 
 export function DealState({ deal }: { deal: DealBrief }) {
@@ -28,14 +27,12 @@ export function cameToNothing(deal: DealBrief): boolean {
   return over.has(deal.state)
 }
 
-/// An epoch of its term; what came to nothing has none to come.
-export function termOf(deal: DealBrief, epoch: number | undefined): number {
-  return cameToNothing(deal) ? -1 : (epoch ?? -1)
+export function Price({ deal }: { deal: DealBrief }) {
+  return <span title={deal.copy?.priceText}>{deal.copy?.priceText}</span>
 }
 
-/// Over the whole of its term, in attoFIL; of one epoch it is too little to compare.
-export function priceOf(d: Deal): string {
-  return String(BigInt(d.pricePerEpoch || '0') * BigInt(Math.max(0, d.end - d.start)))
+export function End({ deal }: { deal: DealBrief }) {
+  return <EpochTime epoch={deal.copy?.end ?? -1} bare />
 }
 
 /** The error of a deal that has one, and its health otherwise. */
@@ -50,16 +47,16 @@ export const dealColumns = withOwner<Deal>([
   { key: 'id', head: 'Deal ID', width: '80px', right: true, cell: (d) => <>{d.kind !== 'warm' && <span class="n-in">Deal </span>}{dealNumber(d)}</>, narrow: 'sub' },
   { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} />, narrow: 'end' },
   { key: 'piece', head: 'Piece', width: 'minmax(124px, 0.7fr)', cell: (d) => <Cid cid={d.piece} href={link('pieces', d.piece)} /> },
-  { key: 'size', wide: true, head: 'Size', width: '76px', right: true, cell: (d) => <Bytes n={d.paddedSize} /> },
-  { key: 'price', wide: true, head: 'Total price', width: '124px', right: true, cell: (d) => d.kind === 'warm' ? <span title={`${usdfc(d.warm.rent)} a month`}>Rented</span> : <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
-  { key: 'ends', head: 'Ends', width: '212px', cell: (d) => <EpochTime epoch={termOf(d, d.end)} bare /> },
+  { key: 'size', wide: true, head: 'Size', width: '76px', right: true, cell: (d) => <Bytes n={d.copy?.size ?? 0} /> },
+  { key: 'price', wide: true, head: 'Price', width: 'minmax(124px, 1fr)', right: true, cell: (d) => <Price deal={d} /> },
+  { key: 'ends', head: 'Ends', width: '212px', cell: (d) => <End deal={d} /> },
 ], (d) => <OwnerOf thing="content" id={d.content} />)
 
 /// The deals of one piece or content, few enough for a plain table.
 export function DealRows({ deals }: { deals: (DealBrief & Partial<Deal>)[] }) {
   const order = ['active', 'activated', 'published', 'proposed', 'intended', 'expired', 'slashed', 'failed', 'rejected']
   const sorted = [...deals].sort((a, b) => order.indexOf(a.state) - order.indexOf(b.state) || a.provider.localeCompare(b.provider))
-  const dates = sorted.some((d) => d.kind !== 'warm' && d.end !== undefined)
+  const dates = sorted.some((d) => (d.copy?.end ?? -1) >= 0)
   const proofs = sorted.some((d) => d.kind === 'warm')
   return (
     <table class="small">
@@ -80,7 +77,7 @@ export function DealRows({ deals }: { deals: (DealBrief & Partial<Deal>)[] }) {
             <td><ProviderLink id={d.provider} /></td>
             <td class="right">{dealNumber(d)}</td>
             <td><DealHealth deal={d} /></td>
-            {dates && <td class="n-out"><EpochTime epoch={termOf(d, d.end)} bare /></td>}
+            {dates && <td class="n-out"><End deal={d} /></td>}
             {proofs && <td class="n-out"><EpochTime epoch={d.warm?.provenAt ?? -1} bare /></td>}
           </tr>
         ))}

@@ -2,6 +2,7 @@
 // nobody can take back.
 import type { Content, DealBrief } from '../api/types'
 import { EpochTime, When } from '../parts/text'
+import { removalTexts } from '../words/copies'
 
 const onChain = ['published', 'activated', 'active']
 
@@ -12,12 +13,12 @@ function runningDeals(c: Content): DealBrief[] {
 export function RemovedLine({ c }: { c: Content }) {
   const deals = runningDeals(c)
   const time = c.life.find((m) => m.state === 'removed')?.time ?? 0
-  const last = Math.max(-1, ...deals.filter((d) => d.kind !== 'warm').map((d) => d.end ?? -1))
+  const last = Math.max(-1, ...deals.map((d) => d.copy?.end ?? -1))
   return (
     <p class="row staged over">
       <span>
         <b>This content was deleted.</b>{' '}
-        {deals.length === 0 ? 'No provider has a copy.' : deals.every((d) => d.kind === 'warm') ? 'Its warm copies are removed once no other content needs their piece.' : 'Providers keep their copies until the deals expire, and anyone who knows the CID can retrieve the data.'}
+        {deals.length === 0 ? 'No provider has a copy.' : removalTexts(deals).join(' ')}
         {time > 0 && <span class="line">Deleted: <When ms={time} /></span>}
         {last >= 0 && <span class="line">Last deal ends: <EpochTime epoch={last} /></span>}
       </span>

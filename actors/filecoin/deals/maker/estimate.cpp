@@ -43,6 +43,7 @@ struct estimator {
     sum.rent = sum.rent.value_or(token_amount{}) + warm::monthly_rent(prices.per_tib_month, pieces.transfer);
     sum.fees = sum.fees + warm::addition_fees(prices, 1) * token_amount{pieces.count};
     sum.warm_copies += pieces.count;
+    sum.rented_bytes += pieces.transfer;
     if (!needs_set)
       return;
     ++sum.new_sets;
@@ -68,6 +69,8 @@ struct estimator {
       sum.cost = sum.cost + cost;
       if (terms.warm)
         add_warm_copy(pieces, with_set.insert(p.id).second);
+      else
+        sum.market_bytes += padded_size * pieces.count;
     }
     sum.upload_bytes += pieces.transfer * std::min<std::size_t>(answer.chosen.size(), terms.warm ? 1 : copies);
     if (answer.chosen.size() < copies) {

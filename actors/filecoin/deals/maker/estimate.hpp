@@ -26,7 +26,8 @@ struct cost_estimate {
   std::optional<token_amount> rent; ///< of warm copies, attoUSDFC per month, with the fees of the sets that they add
   token_amount fees;                ///< of adding the warm copies and creating their sets
   std::uint64_t warm_copies = 0, new_sets = 0;
-  weir::problem problem; ///< too few providers: the sums cover only those that were found
+  std::uint64_t market_bytes = 0, rented_bytes = 0; ///< that are paid for, of all copies
+  weir::problem problem;                            ///< too few providers: the sums cover only those that were found
 };
 
 struct estimate_settings {

@@ -65,9 +65,10 @@ LEVEL_OF = {route: level for level, text in ROUTES.items() for route in split_ro
 # The routes that docs/reference/estuary.md lists as not implemented. No other route may answer 501.
 NOT_IMPLEMENTED = set(split_routes("""
     GET /debug/pprof/X; GET /debug/cpuprofile
-    POST /admin/cm/transfer/restart/X; GET /shuttle/conn; POST /shuttle/content/create; POST /admin/shuttle/init
-    POST /admin/cm/move; POST /admin/cm/repinall/X; POST /admin/cm/break-aggregate/X; GET /admin/fixdeals
-    POST /content/importdeal"""))
+    GET /shuttle/conn; POST /shuttle/content/create; POST /admin/shuttle/init; POST /admin/cm/break-aggregate/X"""))
+# These need a cluster, another node or a transfer that waits, which estuary_upkeep_test.py has.
+OF_UPKEEP = set(split_routes("""
+    POST /admin/cm/transfer/restart/X; POST /admin/cm/move; POST /admin/cm/repinall/X; GET /admin/fixdeals; POST /content/importdeal"""))
 succeeded = set()  # the routes that have succeeded with the answer that a test expected
 
 

@@ -9,7 +9,7 @@ import { useSubmit } from '../../parts/submit'
 import { Command } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { go, link } from '../../routes'
-import { plural } from '../../words/amounts'
+import { copiesAfterRemoval } from '../../words/copies'
 import { shortCid } from '../../words/names'
 import { weir } from '../../words/shell'
 
@@ -45,12 +45,13 @@ function Replace({ entry: e }: { entry: CidShown }) {
 }
 
 function askRemove(e: CidShown): void {
-  const active = e.proposals.filter((d) => d.state === 'active').length
+  const left = copiesAfterRemoval('kept', e.proposals)
+  const ending = copiesAfterRemoval('lost', e.proposals)
   ask(
     <Confirm
       title={`Remove ${shortCid(e.cid)}?`}
-      lost={['The storage config, log and job history of this CID.']}
-      kept={[active ? `${plural(active, 'active deal')}. Providers keep their copies until the deals expire.` : 'Nothing. No provider has a copy for this instance.']}
+      lost={['The storage config, log and job history of this CID.', ...ending]}
+      kept={left.length > 0 ? left : [ending.length > 0 ? 'Nothing.' : 'Nothing. No provider has a copy for this instance.']}
       name={e.cid.slice(-8)}
       verb="Remove"
       command={weir('ffs remove', [e.cid], { instance: e.instance })}

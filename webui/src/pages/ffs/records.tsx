@@ -8,11 +8,11 @@ import { Answer } from '../../parts/answer'
 import { ProviderLink } from '../../parts/providerlink'
 import { Filter } from '../../parts/search'
 import { Table, type Column } from '../../parts/table'
-import { Bytes, Cid, EpochTime, When } from '../../parts/text'
+import { Bytes, Cid, When } from '../../parts/text'
 import { Empty } from '../../parts/trouble'
 import { link, route } from '../../routes'
 import { count, fil, plural } from '../../words/amounts'
-import { DealState, dealNumber, Health, priceOf, termOf } from '../dealtable'
+import { DealState, dealNumber, End, Health, Price } from '../dealtable'
 
 function dealColumns(id: string): Column<FfsDeal>[] {
   return [
@@ -21,8 +21,8 @@ function dealColumns(id: string): Column<FfsDeal>[] {
     { key: 'provider', head: 'Provider', width: '100px', narrow: 'side', cell: (d) => <ProviderLink id={d.provider} /> },
     { key: 'id', head: 'Deal ID', width: '76px', right: true, cell: dealNumber },
     { key: 'health', head: 'Health', width: 'minmax(110px, 1.5fr)', cell: (d) => <Health deal={d} /> },
-    { key: 'price', wide: true, head: 'Total price', width: '130px', right: true, cell: (d) => <span title={`${fil(d.pricePerEpoch)} per epoch`}>{fil(priceOf(d))}</span> },
-    { key: 'ends', wide: true, head: 'Ends', width: '212px', cell: (d) => <EpochTime epoch={termOf(d, d.end)} bare /> },
+    { key: 'price', wide: true, head: 'Price', width: 'minmax(124px, 1fr)', right: true, cell: (d) => <Price deal={d} /> },
+    { key: 'ends', wide: true, head: 'Ends', width: '212px', cell: (d) => <End deal={d} /> },
     { key: 'updated', head: 'Updated', width: '212px', narrow: 'end', cell: (d) => <When ms={d.updated ?? 0} /> },
   ]
 }

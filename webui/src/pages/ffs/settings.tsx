@@ -2,6 +2,7 @@
 import { useEffect, useState } from 'preact/hooks'
 import { at, type CidConfig, type Instance } from '../../api/ffs'
 import { asError, getNow, send, type ApiError } from '../../api/http'
+import type { Deal, Page } from '../../api/types'
 import { Answer, Crumbs } from '../../parts/answer'
 import { useReturn } from '../../live/again'
 import { tenant } from '../../live/node'
@@ -11,6 +12,7 @@ import { Command, Facts, When } from '../../parts/text'
 import { say } from '../../parts/toast'
 import { Trouble, Waiting } from '../../parts/trouble'
 import { go, link } from '../../routes'
+import { removalTexts } from '../../words/copies'
 import { amount, hasLimit, type LimitKind } from '../../words/limits'
 import { weir } from '../../words/shell'
 import { shown } from '../../words/shown'
@@ -18,12 +20,13 @@ import { ConfigForm } from './configform'
 import { LimitsForm } from './limits'
 import { SchedulerSection } from './move'
 
-function askDelete(of: Instance): void {
+async function askDelete(of: Instance): Promise<void> {
+  const deals = await getNow<Page<Deal>>(at(of.id, 'deals'), { state: 'active', limit: 1000 }).catch(() => undefined)
   ask(
     <Confirm
       title={`Delete instance ${shown(of.name)}?`}
-      lost={['All tokens of the instance. Clients that use them are disconnected immediately.', 'All CIDs, configs, jobs and logs of the instance, and its local data unless another owner stores the same blocks.']}
-      kept={['On-chain deals. Providers keep their copies until the deals expire.', 'The addresses of the instance and their funds. The node keeps the keys.']}
+      lost={['All tokens of the instance. Clients that use them are disconnected immediately.', 'All CIDs, configs, jobs and logs of the instance, and its local data unless another owner stores the same blocks.', ...removalTexts(deals?.items.filter((d) => !d.copy?.outlastsRemoval) ?? [])]}
+      kept={[...(deals ? removalTexts(deals.items.filter((d) => d.copy?.outlastsRemoval)) : ['Its copies at providers could not be listed.']), 'The addresses of the instance and their funds. The node keeps the keys.']}
       name={of.name}
       verb="Delete"
       command={weir('ffs rm', [of.id], { yes: true })}
