@@ -20,7 +20,7 @@ dev_test_interop() {
   unpack_servers nginx caddy
   dev_build weir weir_client adapters_test storage_test libp2p_peer warm_driver
   local failed=() skipped=() status test
-  for test in age_vectors_test kubo_test libp2p_test ipfs_node_test nat_test ipfs_tools_test routing_test autonat_test flatfs_test import_kubo_test peers_test provider_test helia_test remote_test clients_test hot_test cluster_ctl_test s3_test restic_prune_test team_test team_cluster_test promtool_test schemathesis_test datasets_test vault_test ethereum_test synapse_test; do
+  for test in age_vectors_test kubo_test libp2p_test ipfs_node_test nat_test ipfs_tools_test routing_test autonat_test flatfs_test import_kubo_test peers_test provider_test helia_test remote_test clients_test hot_test cluster_ctl_test s3_test restic_prune_test team_test team_cluster_test promtool_test schemathesis_test datasets_test vault_test ethereum_test synapse_test estuary_test; do
     status=0
     python3 "tests/interop/$test.py" || status=$?
     if [ $status -eq 77 ]; then

@@ -1,5 +1,7 @@
-"""Python packages that interoperability tests run, each installed into its own environment under build/."""
+"""Python and Node.js packages that interoperability tests run, each installed into its own environment under build/."""
 import fcntl
+import filecmp
+import shutil
 import subprocess
 import sys
 
@@ -21,3 +23,19 @@ def python_with(requirement):
                     skip(f"cannot install {requirement}: {(done.stderr or done.stdout).strip()[-200:]}")
             installed.touch()
     return python
+
+
+def node_project(name):
+    """A copy of tests/interop/NAME with the packages of its package.json. Skips the test if they cannot be installed."""
+    source, place = ROOT / "tests/interop" / name, ROOT / "build/interop" / name
+    if not shutil.which("npm"):
+        skip("Node is not installed")
+    shutil.copytree(source, place, dirs_exist_ok=True)
+    installed = place / "installed.json"
+    if not (installed.exists() and filecmp.cmp(source / "package.json", installed)):
+        done = subprocess.run(["npm", "install", "--ignore-scripts", "--no-audit", "--no-fund"],
+                              cwd=place, capture_output=True, text=True, check=False)
+        if done.returncode != 0:
+            skip(f"cannot install the packages of {name}: {done.stderr.strip()[-200:]}")
+        shutil.copy(source / "package.json", installed)
+    return place
