@@ -41,7 +41,7 @@ status refused_configs::scan_if_due(const domain& env, const records::reader& st
       suspects_[row.value.instance].push_back(row.value.cid);
     return refused.ok();
   }));
-  WEIR_CHECK(refused);
+  WEIR_CHECK(to_status(refused));
   scanned_as_warm_ = is_warm;
   scanned_ = now;
   return {};
