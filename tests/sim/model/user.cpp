@@ -1,6 +1,7 @@
 #include "tests/sim/model/user.hpp"
 
 #include "adapters/json/build.hpp"
+#include "tests/sim/system/files.hpp"
 #include "tests/sim/system/trace.hpp"
 #include "tests/sim/world/node_process.hpp"
 
@@ -91,7 +92,22 @@ void user::start_backup() {
   site_.node.must_run({"backup", site_.source.top(), backup_name, "--at", "02:00", "--allow-deletions"});
 }
 
+/// The records are not scaled down, and the node sets their size aside once more, with two write buffers. So on a small
+/// disk they can leave no room for one piece, which the node rightly reports.
+void user::make_room_for_records() {
+  auto& disk = site_.node.hardware;
+  if (!site_.setup.has_small_disk || site_.troubles.is_blocked())
+    return;
+  const auto for_records = 2 * used_bytes(site_.node.data_folder() / "records") + 2 * mib;
+  const auto for_piece = (site_.setup.is_warm() ? 4 : 1) * mib;
+  if (disk.disk_size >= reserve_file_size + for_records + for_piece + mib)
+    return;
+  disk.disk_size += mib;
+  trace(trace_level::story, "the user gives the node another MiB, because its records have grown");
+}
+
 void user::spend_day(bool may_change_folder) {
+  make_room_for_records();
   const bool has_backup = site_.setup.has_backup();
   if (has_backup && may_change_folder)
     site_.source.change();

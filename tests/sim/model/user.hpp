@@ -22,6 +22,7 @@ private:
   command_line settings() const;
   command_line choose_sources();
   void start_backup();
+  void make_room_for_records();
   void offload_safe_archives();
   /// Every fourth offload of a safe archive is forced, beginning with the first.
   void offload(const archive& chosen, bool is_safe);
