@@ -59,7 +59,9 @@ def a_refused_deposit_is_no_funds_and_becomes_a_condition(folder: pathlib.Path) 
         laptop.chain.missing_method = "GasEstimateMessageGas"
         laptop.fund("50USDFC")
         laptop.pass_time(8 * HOUR)
-        check(laptop.get("/warm")["topUp"]["by"] < due + 10 * DAY, f"it was due at {due}: {laptop.get('/warm')}")
+        # The node also seems idle while it waits for the proxy, and the tokens rightly count until the refusal arrives.
+        eventually(lambda: (shown := laptop.get("/warm"))["tokens"] != "0" and shown["topUp"]["by"] < due + 10 * DAY,
+                   f"the tokens to be left out of the date {due}")
         check(not laptop.warnings(), str(laptop.warnings()))
         laptop.stay_off(DAY)
         blocked = eventually(lambda: laptop.warnings().get("deposit-blocked"), "the condition")
