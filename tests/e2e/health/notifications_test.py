@@ -18,6 +18,7 @@ from support.warm.site import WARM, funded_site
 
 def start_with_desktop(rig: Rig, *options: object) -> Desktop:
     desktop = Desktop(rig.folder)
+    rig.show_words_in_a_first_run(*options)
     rig.node = rig.cluster.node("node", *rig.options("node"), "--notify-desktop", *options, environment={"PATH": desktop.path}).restart()
     rig.api.post("/api/v1/wallets", {"name": "default"})
     rig.node.show_words()

@@ -53,12 +53,15 @@ class Rig:
     def options(self, name: str) -> tuple[str, ...]:
         return *self.monitor.options(name), "--alert-url", f"{self.receiver.url}/{name}/{SECRET}"
 
-    def start(self, *options: object, funded: bool = True) -> Member:
+    def show_words_in_a_first_run(self, *options: object) -> None:
+        """With the rig's short delays, a node without a devnet would report its unshown words before a test can ask for them."""
         if not self.cluster.devnet:
-            # With the rig's short delays, the node would report its unshown words before a test can ask for them.
             first_run = self.cluster.node("node", *options).restart()
             first_run.show_words()
             check(first_run.stop() == 0, first_run.tail())
+
+    def start(self, *options: object, funded: bool = True) -> Member:
+        self.show_words_in_a_first_run(*options)
         self.node = self.cluster.node("node", *self.options("node"), *options).restart()
         if self.cluster.devnet:
             self.address = self.api.post("/api/v1/wallets", {"name": "default"})["addr"]
