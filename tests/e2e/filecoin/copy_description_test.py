@@ -25,7 +25,8 @@ def a_market_deal_is_as_estimated_and_as_on_chain(folder: pathlib.Path) -> None:
         same({copy["state"] for copy in copies}, {"sound"})
         [terms] = rig.weir("estimate", content["cid"], "--providers", ",".join(copy["holder"] for copy in copies))[0]["terms"]
         same([terms[name] for name in SHARED], [copies[0][name] for name in SHARED])
-        same((terms["size"], int(terms["attoAmount"])), (sum(copy["size"] for copy in copies), sum(int(copy["attoAmount"]) for copy in copies)))
+        same(terms["size"], sum(copy["size"] for copy in copies))
+        same(int(terms["attoAmount"]), sum(int(copy["attoAmount"]) for copy in copies))
         for command in (("status", "film"), ("deal", "ls")):
             check(copies[0]["priceText"] in run_weir("--api", rig.api.base, *command).stdout, f"{command} has no price")
         left = run_weir("--api", rig.api.base, "rm", "film", "--dry-run").stderr
