@@ -7,7 +7,7 @@ MONTH = 86_400
 
 
 def check_against_ledger(node: Api, devnet: Api) -> None:
-    """The node must have a copy, and none that is on its way to the chain."""
+    """The node must have a copy, and none may be pending."""
     deals = node.everything("/api/v1/deals")
     copies = [deal["copy"] | {"id": deal["id"], "warm": deal["warm"]} for deal in deals if deal["copy"]["state"] != "ended"]
     check(copies, "there is no copy to compare")
